@@ -3,7 +3,7 @@
 #ifndef LS_BINLOG_EVENTS_H
 #define LS_BINLOG_EVENTS_H
 
-#include "plugin/provider/mariadb/server/constants.h"
+#include "plugin/server/constants.h"
 #include "wsrep/base/cursor.h"
 
 #include <stdbool.h>

@@ -2,7 +2,7 @@
 #include "plugin/binlog/sequence_row.h"
 
 #include "plugin/binlog/write.h"
-#include "plugin/provider/mariadb/server/constants.h"
+#include "plugin/server/constants.h"
 
 #define TABLE_ID 1
 #define COLUMNS 8

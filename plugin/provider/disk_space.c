@@ -1,8 +1,8 @@
 /* See disk_space.h. */
 #include "plugin/provider/disk_space.h"
 
-#include "plugin/provider/mariadb/server/recover.h"
-#include "plugin/provider/mariadb/server/server.h"
+#include "plugin/provider/mariadb/server/abi/server.h"
+#include "plugin/provider/mariadb/server/durability/recover.h"
 #include "plugin/provider/node/node.h"
 
 #include "wsrep/base/logger.h"

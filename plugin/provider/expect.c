@@ -1,7 +1,7 @@
 /* Collects the data directory's evidence for rule 41; see expect.h. */
 #include "plugin/provider/expect.h"
 
-#include "plugin/provider/mariadb/server/recover.h"
+#include "plugin/provider/mariadb/server/durability/recover.h"
 
 #include "sst/state/first_start.h"
 #include "wsrep/base/logger.h"

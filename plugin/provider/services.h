@@ -2,7 +2,7 @@
 #ifndef LS_PROVIDER_SERVICES_H
 #define LS_PROVIDER_SERVICES_H
 
-#include "plugin/provider/mariadb/server/services.h"
+#include "plugin/provider/mariadb/server/abi/services.h"
 
 #include <stdint.h>
 

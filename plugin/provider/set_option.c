@@ -13,7 +13,7 @@
 #include "plugin/provider/ddl/change.h"
 #include "plugin/provider/ddl/report.h"
 #include "plugin/provider/delivery/context.h"
-#include "plugin/provider/mariadb/server/foreign_keys.h"
+#include "plugin/provider/mariadb/server/schema/foreign_keys.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/state.h"
 #include "plugin/provider/node/storage.h"

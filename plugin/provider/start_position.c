@@ -2,8 +2,8 @@
 #include "plugin/provider/start_position.h"
 
 #include "plugin/provider/disk_space.h"
-#include "plugin/provider/mariadb/server/recover.h"
-#include "plugin/provider/mariadb/server/stored_view.h"
+#include "plugin/provider/mariadb/server/durability/recover.h"
+#include "plugin/provider/mariadb/server/durability/stored_view.h"
 #include "plugin/provider/node/fatal.h"
 #include "plugin/provider/node/node.h"
 

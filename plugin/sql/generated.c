@@ -1,7 +1,7 @@
 /* See generated.h. */
 #include "plugin/sql/generated.h"
 
-#include "plugin/provider/mariadb/server/constants.h"
+#include "plugin/server/constants.h"
 #include "plugin/sql/head.h"
 #include "plugin/sql/misread.h"
 

@@ -4,7 +4,7 @@
 #ifndef LS_SQL_LEXER_H
 #define LS_SQL_LEXER_H
 
-#include "plugin/provider/mariadb/server/constants.h"
+#include "plugin/server/constants.h"
 #include "plugin/sql/token.h"
 
 #include <stdint.h>

@@ -3,7 +3,7 @@
 #include "plugin/status/reader.h"
 
 #include "plugin/health/sampler.h"
-#include "plugin/provider/mariadb/server/constants.h"
+#include "plugin/server/constants.h"
 #include "plugin/status/symbols.h"
 
 #include <dlfcn.h>

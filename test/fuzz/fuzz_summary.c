@@ -4,7 +4,7 @@
 #include "plugin/provider/mariadb/formats/row_count.h"
 #include "plugin/provider/mariadb/formats/summary.h"
 #include "plugin/provider/mariadb/formats/trigger_file.h"
-#include "plugin/provider/mariadb/server/objects.h"
+#include "plugin/provider/mariadb/server/schema/objects.h"
 #include "plugin/records/build_report.h"
 #include "plugin/records/digest_report.h"
 #include "plugin/records/note.h"

@@ -17,8 +17,8 @@
 
 #include "../storage/innobase/include/db0err.h"
 
-#include "plugin/provider/mariadb/server/series.h"
-#include "plugin/provider/mariadb/server/structs.h"
+#include "plugin/provider/mariadb/server/abi/series.h"
+#include "plugin/provider/mariadb/server/abi/structs.h"
 
 #define COMPARE(name, ours, relation, theirs) \
     asm volatile("# compare " name " %0 " relation " %1" ::"i"((long long)(ours)), "i"((long long)(theirs)))

@@ -1,7 +1,7 @@
 /* Asks the cluster to change its plan, and waits for that. */
 #include "plugin/provider/admin/plan.h"
 
-#include "plugin/provider/mariadb/server/server.h"
+#include "plugin/provider/mariadb/server/abi/server.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/transparent.h"
 

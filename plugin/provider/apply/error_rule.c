@@ -3,7 +3,7 @@
 #include "plugin/provider/apply/error_rule.h"
 
 #include "plugin/provider/ddl/rules/error_classes.h"
-#include "plugin/provider/mariadb/server/constants.h"
+#include "plugin/server/constants.h"
 
 #include <errno.h>
 #include <stdlib.h>

@@ -1,10 +1,10 @@
 /* Any other damage is left to myisam_recover_options, because its repair can drop rows. */
 #include "plugin/provider/apply/hidden_rows.h"
 
-#include "plugin/provider/mariadb/server/local_sql.h"
-#include "plugin/provider/mariadb/server/myisam_file.h"
-#include "plugin/provider/mariadb/server/server.h"
-#include "plugin/provider/mariadb/server/table_traits.h"
+#include "plugin/provider/mariadb/server/abi/server.h"
+#include "plugin/provider/mariadb/server/schema/myisam_file.h"
+#include "plugin/provider/mariadb/server/schema/table_traits.h"
+#include "plugin/provider/mariadb/server/sql/local_sql.h"
 
 #include "plugin/binlog/table_writes.h"
 #include "plugin/sql/rewrite.h"

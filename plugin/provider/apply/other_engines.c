@@ -4,11 +4,11 @@
 
 #include "plugin/provider/apply/context.h"
 #include "plugin/provider/apply/remote.h"
-#include "plugin/provider/mariadb/server/frm_file.h"
-#include "plugin/provider/mariadb/server/local_rows.h"
-#include "plugin/provider/mariadb/server/local_sql.h"
-#include "plugin/provider/mariadb/server/server.h"
-#include "plugin/provider/mariadb/server/table_traits.h"
+#include "plugin/provider/mariadb/server/abi/server.h"
+#include "plugin/provider/mariadb/server/schema/frm_file.h"
+#include "plugin/provider/mariadb/server/schema/table_traits.h"
+#include "plugin/provider/mariadb/server/sql/local_rows.h"
+#include "plugin/provider/mariadb/server/sql/local_sql.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/order/trx.h"
 

@@ -3,7 +3,7 @@
 
 #include "plugin/provider/apply/context.h"
 #include "plugin/provider/apply/votes.h"
-#include "plugin/provider/mariadb/server/server.h"
+#include "plugin/provider/mariadb/server/abi/server.h"
 #include "plugin/provider/node/fills.h"
 #include "plugin/provider/node/node.h"
 

@@ -3,7 +3,7 @@
 #include "plugin/provider/apply/snapshots.h"
 
 #include "plugin/provider/mariadb/hooks/read_lock.h"
-#include "plugin/provider/mariadb/server/victim.h"
+#include "plugin/provider/mariadb/server/locks/victim.h"
 #include "plugin/provider/order/monitor.h"
 
 #include "wsrep/base/uuid.h"

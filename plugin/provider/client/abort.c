@@ -4,7 +4,7 @@
 
 #include "plugin/provider/client/context.h"
 #include "plugin/provider/client/fragment.h"
-#include "plugin/provider/mariadb/server/victim.h"
+#include "plugin/provider/mariadb/server/locks/victim.h"
 #include "plugin/provider/node/gate.h"
 #include "plugin/provider/node/node.h"
 

@@ -2,7 +2,7 @@
 #include "plugin/provider/client/cascade_times.h"
 
 #include "plugin/provider/mariadb/hooks/failed_statement.h"
-#include "plugin/provider/mariadb/server/session.h"
+#include "plugin/provider/mariadb/server/session/session.h"
 #include "plugin/provider/order/trx.h"
 
 #include "plugin/binlog/statement_time.h"

@@ -2,7 +2,7 @@
  * cost the server nothing, and never wait for an early commit. */
 #include "plugin/provider/client/causal.h"
 
-#include "plugin/provider/mariadb/server/server.h"
+#include "plugin/provider/mariadb/server/abi/server.h"
 
 #include "wsrep/base/assert.h"
 #include "wsrep/os/clock.h"

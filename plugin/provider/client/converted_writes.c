@@ -1,9 +1,9 @@
 /* See converted_writes.h. */
 #include "plugin/provider/client/converted_writes.h"
 
-#include "plugin/provider/mariadb/server/frm_file.h"
-#include "plugin/provider/mariadb/server/server.h"
-#include "plugin/provider/mariadb/server/table_traits.h"
+#include "plugin/provider/mariadb/server/abi/server.h"
+#include "plugin/provider/mariadb/server/schema/frm_file.h"
+#include "plugin/provider/mariadb/server/schema/table_traits.h"
 #include "plugin/provider/order/trx.h"
 #include "plugin/sql/engines.h"
 

@@ -1,8 +1,8 @@
 /* Reads the columns of each foreign key from the row events. */
 #include "plugin/provider/client/fill_values.h"
 
-#include "plugin/provider/mariadb/server/foreign_keys.h"
-#include "plugin/provider/mariadb/server/own_session.h"
+#include "plugin/provider/mariadb/server/schema/foreign_keys.h"
+#include "plugin/provider/mariadb/server/sql/own_session.h"
 #include "plugin/provider/order/trx.h"
 
 #include "plugin/binlog/row_changes.h"

@@ -5,8 +5,8 @@
 #include "plugin/provider/apply/votes.h"
 #include "plugin/provider/client/context.h"
 #include "plugin/provider/client/table_keys.h"
-#include "plugin/provider/mariadb/server/size_error.h"
-#include "plugin/provider/mariadb/server/table_locks.h"
+#include "plugin/provider/mariadb/server/locks/table_locks.h"
+#include "plugin/provider/mariadb/server/session/size_error.h"
 #include "plugin/provider/node/node.h"
 
 #include "wsrep/base/assert.h"

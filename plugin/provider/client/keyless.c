@@ -1,9 +1,9 @@
 /* Takes a fragment's tables from its session's metadata locks, and its scans from its events. */
 #include "plugin/provider/client/keyless.h"
 
-#include "plugin/provider/mariadb/server/lock_holders.h"
-#include "plugin/provider/mariadb/server/table_locks.h"
-#include "plugin/provider/mariadb/server/table_traits.h"
+#include "plugin/provider/mariadb/server/locks/lock_holders.h"
+#include "plugin/provider/mariadb/server/locks/table_locks.h"
+#include "plugin/provider/mariadb/server/schema/table_traits.h"
 #include "plugin/provider/node/node.h"
 
 #include "plugin/binlog/table_use.h"

@@ -1,7 +1,7 @@
 /* Finds the deadlock in the server's graph of lock waits, and closes the victim's connection. */
 #include "plugin/provider/client/locked.h"
 
-#include "plugin/provider/mariadb/server/server.h"
+#include "plugin/provider/mariadb/server/abi/server.h"
 #include "plugin/provider/node/node.h"
 
 #include "wsrep/base/logger.h"

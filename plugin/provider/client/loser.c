@@ -9,8 +9,8 @@
 #include "plugin/provider/mariadb/formats/frm.h"
 #include "plugin/provider/mariadb/formats/key_text.h"
 #include "plugin/provider/mariadb/formats/summary.h"
-#include "plugin/provider/mariadb/server/frm_file.h"
-#include "plugin/provider/mariadb/server/server.h"
+#include "plugin/provider/mariadb/server/abi/server.h"
+#include "plugin/provider/mariadb/server/schema/frm_file.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/ordered.h"
 

@@ -3,11 +3,11 @@
 #include "plugin/provider/client/named_locks.h"
 
 #include "plugin/provider/mariadb/hooks/named_locks.h"
-#include "plugin/provider/mariadb/server/constants.h"
-#include "plugin/provider/mariadb/server/lock_waits.h"
-#include "plugin/provider/mariadb/server/server.h"
+#include "plugin/provider/mariadb/server/abi/server.h"
+#include "plugin/provider/mariadb/server/locks/lock_waits.h"
 #include "plugin/provider/node/locks.h"
 #include "plugin/provider/order/lock_pace.h"
+#include "plugin/server/constants.h"
 
 #include "wsrep/base/text.h"
 #include "wsrep/os/clock.h"

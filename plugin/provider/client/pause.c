@@ -4,8 +4,8 @@
 
 #include "plugin/provider/apply/apply.h"
 #include "plugin/provider/delivery/context.h"
-#include "plugin/provider/mariadb/server/flush_timer.h"
-#include "plugin/provider/mariadb/server/server.h"
+#include "plugin/provider/mariadb/server/abi/server.h"
+#include "plugin/provider/mariadb/server/durability/flush_timer.h"
 #include "plugin/provider/node/binlog.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/state.h"

@@ -2,8 +2,8 @@
 #include "plugin/provider/client/reservations.h"
 
 #include "plugin/binlog/sequence_row.h"
-#include "plugin/provider/mariadb/server/server.h"
-#include "plugin/provider/mariadb/server/transparent.h"
+#include "plugin/provider/mariadb/server/abi/server.h"
+#include "plugin/provider/mariadb/server/transparent/transparent.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/state.h"
 

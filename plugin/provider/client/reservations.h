@@ -4,7 +4,7 @@
 #ifndef LS_PROVIDER_CLIENT_RESERVATIONS_H
 #define LS_PROVIDER_CLIENT_RESERVATIONS_H
 
-#include "plugin/provider/mariadb/server/sequence.h"
+#include "plugin/provider/mariadb/server/transparent/sequence.h"
 #include "plugin/provider/node/sequences.h"
 
 /* One session's exclusive use of a sequence on this node. */

@@ -3,12 +3,12 @@
 
 #include "plugin/provider/client/reservations.h"
 #include "plugin/provider/mariadb/hooks/sequence_values.h"
-#include "plugin/provider/mariadb/server/constants.h"
-#include "plugin/provider/mariadb/server/local_sql.h"
-#include "plugin/provider/mariadb/server/server.h"
-#include "plugin/provider/mariadb/server/transparent.h"
+#include "plugin/provider/mariadb/server/abi/server.h"
+#include "plugin/provider/mariadb/server/sql/local_sql.h"
+#include "plugin/provider/mariadb/server/transparent/transparent.h"
 #include "plugin/provider/node/abilities.h"
 #include "plugin/provider/node/node.h"
+#include "plugin/server/constants.h"
 #include "plugin/sql/rewrite.h"
 
 #include "wsrep/base/assert.h"

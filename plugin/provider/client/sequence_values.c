@@ -6,11 +6,11 @@
 
 #include "plugin/provider/client/reservations.h"
 #include "plugin/provider/mariadb/hooks/sequence_values.h"
-#include "plugin/provider/mariadb/server/isolation.h"
-#include "plugin/provider/mariadb/server/server.h"
-#include "plugin/provider/mariadb/server/session.h"
-#include "plugin/provider/mariadb/server/table_traits.h"
-#include "plugin/provider/mariadb/server/transparent.h"
+#include "plugin/provider/mariadb/server/abi/server.h"
+#include "plugin/provider/mariadb/server/schema/table_traits.h"
+#include "plugin/provider/mariadb/server/session/isolation.h"
+#include "plugin/provider/mariadb/server/session/session.h"
+#include "plugin/provider/mariadb/server/transparent/transparent.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/replica.h"
 

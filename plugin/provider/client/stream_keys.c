@@ -1,8 +1,8 @@
 /* Takes a table's relatives from the list of foreign keys. */
 #include "plugin/provider/client/stream_keys.h"
 
-#include "plugin/provider/mariadb/server/foreign_keys.h"
-#include "plugin/provider/mariadb/server/table_traits.h"
+#include "plugin/provider/mariadb/server/schema/foreign_keys.h"
+#include "plugin/provider/mariadb/server/schema/table_traits.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/order/trx.h"
 

@@ -7,7 +7,7 @@
 #include "plugin/provider/ddl/origin/table_fence.h"
 #include "plugin/provider/mariadb/hooks/binlog.h"
 #include "plugin/provider/mariadb/hooks/generated_ids.h"
-#include "plugin/provider/mariadb/server/server.h"
+#include "plugin/provider/mariadb/server/abi/server.h"
 #include "plugin/provider/node/gate.h"
 #include "plugin/provider/node/locks.h"
 #include "plugin/provider/node/node.h"

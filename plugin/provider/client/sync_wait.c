@@ -3,7 +3,7 @@
 
 #include "plugin/provider/client/context.h"
 #include "plugin/provider/mariadb/hooks/binlog.h"
-#include "plugin/provider/mariadb/server/server.h"
+#include "plugin/provider/mariadb/server/abi/server.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/state.h"
 #include "plugin/provider/recv/context.h"

@@ -4,7 +4,7 @@
 #include "plugin/provider/client/context.h"
 #include "plugin/provider/client/fragment.h"
 #include "plugin/provider/mariadb/hooks/failed_statement.h"
-#include "plugin/provider/mariadb/server/server.h"
+#include "plugin/provider/mariadb/server/abi/server.h"
 #include "plugin/provider/node/node.h"
 
 #include "plugin/binlog/events.h"

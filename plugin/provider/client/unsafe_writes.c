@@ -1,8 +1,8 @@
 /* See unsafe_writes.h. */
 #include "plugin/provider/client/unsafe_writes.h"
 
-#include "plugin/provider/mariadb/server/logged_statements.h"
-#include "plugin/provider/mariadb/server/server.h"
+#include "plugin/provider/mariadb/server/abi/server.h"
+#include "plugin/provider/mariadb/server/checks/logged_statements.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/order/trx.h"
 

@@ -11,12 +11,12 @@
 #include "plugin/provider/mariadb/formats/rewrite.h"
 #include "plugin/provider/mariadb/formats/summary.h"
 #include "plugin/provider/mariadb/hooks/exempt.h"
-#include "plugin/provider/mariadb/server/server.h"
+#include "plugin/provider/mariadb/server/abi/server.h"
 #include "plugin/provider/node/fatal.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/sql/statement.h"
 
-#include "plugin/provider/mariadb/server/session.h"
+#include "plugin/provider/mariadb/server/session/session.h"
 #include "wsrep/base/logger.h"
 
 #include <stdio.h>

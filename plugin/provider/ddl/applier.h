@@ -3,7 +3,7 @@
 #define LS_PROVIDER_DDL_APPLIER_H
 
 #include "plugin/provider/ddl/driver.h"
-#include "plugin/provider/mariadb/server/hidden_error.h"
+#include "plugin/provider/mariadb/server/applier/hidden_error.h"
 
 #include "wsrep/api/wsrep_api.h"
 #include "wsrep/writeset/writeset.h"

@@ -2,9 +2,9 @@
 #include "plugin/provider/ddl/change_guard.h"
 
 #include "plugin/binlog/rows.h"
-#include "plugin/provider/mariadb/server/server.h"
-#include "plugin/provider/mariadb/server/table_cache.h"
-#include "plugin/provider/mariadb/server/table_locks.h"
+#include "plugin/provider/mariadb/server/abi/server.h"
+#include "plugin/provider/mariadb/server/locks/table_locks.h"
+#include "plugin/provider/mariadb/server/schema/table_cache.h"
 #include "plugin/provider/order/monitor.h"
 
 #include "wsrep/base/assert.h"

@@ -1,8 +1,8 @@
 /* Calls the server with the statement of a schema change; see change_statement.h. */
 #include "plugin/provider/ddl/change_statement.h"
 
-#include "plugin/provider/mariadb/server/log_only.h"
-#include "plugin/provider/mariadb/server/server.h"
+#include "plugin/provider/mariadb/server/abi/server.h"
+#include "plugin/provider/mariadb/server/applier/log_only.h"
 #include "plugin/provider/node/binlog.h"
 #include "plugin/provider/node/node.h"
 

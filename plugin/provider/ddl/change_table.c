@@ -3,8 +3,8 @@
  * lockstep-change.dat is a u64, the hash of the table's file at BEGIN, and then that record. */
 #include "plugin/provider/ddl/change_table.h"
 
-#include "plugin/provider/mariadb/server/definitions.h"
-#include "plugin/provider/mariadb/server/table_locks.h"
+#include "plugin/provider/mariadb/server/locks/table_locks.h"
+#include "plugin/provider/mariadb/server/schema/definitions.h"
 
 #include "wsrep/base/assert.h"
 #include "wsrep/os/clock.h"

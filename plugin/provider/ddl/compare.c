@@ -3,9 +3,9 @@
 
 #include "plugin/provider/apply/context.h"
 #include "plugin/provider/ddl/difference_file.h"
-#include "plugin/provider/mariadb/server/digest.h"
-#include "plugin/provider/mariadb/server/recover.h"
-#include "plugin/provider/mariadb/server/server.h"
+#include "plugin/provider/mariadb/server/abi/server.h"
+#include "plugin/provider/mariadb/server/durability/recover.h"
+#include "plugin/provider/mariadb/server/schema/digest.h"
 #include "plugin/provider/node/node.h"
 
 #include "plugin/records/note.h"

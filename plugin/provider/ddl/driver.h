@@ -4,8 +4,8 @@
 #define LS_PROVIDER_DDL_DRIVER_H
 
 #include "plugin/provider/ddl/report.h"
-#include "plugin/provider/mariadb/server/definitions.h"
-#include "plugin/provider/mariadb/server/gtid_counter.h"
+#include "plugin/provider/mariadb/server/applier/gtid_counter.h"
+#include "plugin/provider/mariadb/server/schema/definitions.h"
 #include "plugin/records/step.h"
 
 struct ls_provider;

@@ -2,7 +2,7 @@
 #include "plugin/provider/ddl/dropped_tables.h"
 
 #include "plugin/provider/ddl/mark.h"
-#include "plugin/provider/mariadb/server/definitions.h"
+#include "plugin/provider/mariadb/server/schema/definitions.h"
 #include "plugin/provider/node/fatal.h"
 #include "plugin/provider/node/node.h"
 

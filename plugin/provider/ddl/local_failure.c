@@ -5,9 +5,9 @@
 #include "plugin/provider/ddl/driver.h"
 #include "plugin/provider/ddl/rules/error_classes.h"
 #include "plugin/provider/mariadb/hooks/stored_position.h"
-#include "plugin/provider/mariadb/server/apply_failure.h"
-#include "plugin/provider/mariadb/server/constants.h"
+#include "plugin/provider/mariadb/server/applier/apply_failure.h"
 #include "plugin/provider/node/node.h"
+#include "plugin/server/constants.h"
 
 /* The first error is the statement's. Later ones may show that its rollback has failed too. */
 static bool is_local(unsigned error)

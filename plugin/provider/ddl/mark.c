@@ -1,8 +1,8 @@
 /* Nests the marks of grastate.dat, and counts those that wait for the log. */
 #include "plugin/provider/ddl/mark.h"
 
-#include "plugin/provider/mariadb/server/data_files.h"
-#include "plugin/provider/mariadb/server/innodb.h"
+#include "plugin/provider/mariadb/server/durability/data_files.h"
+#include "plugin/provider/mariadb/server/durability/innodb.h"
 #include "plugin/provider/node/fatal.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/state.h"

@@ -8,10 +8,10 @@
 #include "plugin/provider/ddl/dropped_tables.h"
 #include "plugin/provider/ddl/mark.h"
 #include "plugin/provider/ddl/mismatch_files.h"
-#include "plugin/provider/mariadb/server/constants.h"
 #include "plugin/provider/node/fatal.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/replica.h"
+#include "plugin/server/constants.h"
 #include "plugin/sql/statement.h"
 
 #include "gcomm/core/expected.h"

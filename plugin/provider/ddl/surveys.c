@@ -3,9 +3,9 @@
 
 #include "plugin/provider/apply/context.h"
 #include "plugin/provider/ddl/sorted.h"
-#include "plugin/provider/mariadb/server/local_sql.h"
-#include "plugin/provider/mariadb/server/server.h"
-#include "plugin/provider/mariadb/server/table_locks.h"
+#include "plugin/provider/mariadb/server/abi/server.h"
+#include "plugin/provider/mariadb/server/locks/table_locks.h"
+#include "plugin/provider/mariadb/server/sql/local_sql.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/order/trx.h"
 

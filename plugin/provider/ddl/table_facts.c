@@ -1,10 +1,10 @@
 /* See table_facts.h. */
 #include "plugin/provider/ddl/table_facts.h"
 
-#include "plugin/provider/mariadb/server/constants.h"
-#include "plugin/provider/mariadb/server/nested_sql.h"
-#include "plugin/provider/mariadb/server/server.h"
-#include "plugin/provider/mariadb/server/session.h"
+#include "plugin/provider/mariadb/server/abi/server.h"
+#include "plugin/provider/mariadb/server/session/session.h"
+#include "plugin/provider/mariadb/server/sql/nested_sql.h"
+#include "plugin/server/constants.h"
 #include "plugin/sql/edit.h"
 #include "plugin/sql/rewrite.h"
 

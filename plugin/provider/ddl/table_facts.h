@@ -4,7 +4,7 @@
 #define LS_PROVIDER_DDL_TABLE_FACTS_H
 
 #include "plugin/provider/ddl/rules/existing_rows.h"
-#include "plugin/provider/mariadb/server/local_sql.h"
+#include "plugin/provider/mariadb/server/sql/local_sql.h"
 #include "plugin/records/survey.h"
 
 /* No LOCK TABLES holds this up. Free out->columns, whatever the result. */

@@ -3,9 +3,9 @@
 
 #include "plugin/provider/client/locked.h"
 #include "plugin/provider/ddl/origin/statement.h"
-#include "plugin/provider/mariadb/server/local_sql.h"
-#include "plugin/provider/mariadb/server/query_event.h"
-#include "plugin/provider/mariadb/server/server.h"
+#include "plugin/provider/mariadb/server/abi/server.h"
+#include "plugin/provider/mariadb/server/sql/local_sql.h"
+#include "plugin/provider/mariadb/server/sql/query_event.h"
 #include "plugin/provider/node/event_mutex.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/state.h"

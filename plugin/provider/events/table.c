@@ -2,7 +2,7 @@
  * are written in hexadecimal. */
 #include "plugin/provider/events/table.h"
 
-#include "plugin/provider/mariadb/server/frm_file.h"
+#include "plugin/provider/mariadb/server/schema/frm_file.h"
 #include "plugin/provider/node/event_mutex.h"
 #include "plugin/sql/rewrite.h"
 

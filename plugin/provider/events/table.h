@@ -9,7 +9,7 @@
 #define LS_PROVIDER_EVENTS_TABLE_H
 
 #include "plugin/provider/events/rule.h"
-#include "plugin/provider/mariadb/server/own_session.h"
+#include "plugin/provider/mariadb/server/sql/own_session.h"
 
 #include "wsrep/base/uuid.h"
 

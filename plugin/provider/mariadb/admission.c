@@ -2,9 +2,9 @@
 #include "plugin/provider/mariadb/admission.h"
 
 #include "plugin/provider/mariadb/guarantees.h"
-#include "plugin/provider/mariadb/server/patches.h"
-#include "plugin/provider/mariadb/server/series.h"
-#include "plugin/provider/mariadb/server/symbols.h"
+#include "plugin/provider/mariadb/server/abi/patches.h"
+#include "plugin/provider/mariadb/server/abi/series.h"
+#include "plugin/provider/mariadb/server/abi/symbols.h"
 #include "plugin/records/checked_build.h"
 #include "plugin/records/patching.h"
 

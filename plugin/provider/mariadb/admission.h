@@ -6,7 +6,7 @@
 #include "gcomm/options/provider_options.h"
 #include "gcomm/wire/report.h"
 
-/* Admits the patches (server/patches.h) by server.patches, by the server's series, and by what
+/* Admits the patches (server/abi/patches.h) by server.patches, by the server's series, and by what
  * lockstepctl test-server has recorded for this build. Call it before ls_symbols_load(). */
 void ls_admission_decide_patches(const struct ls_provider_settings *settings);
 /* Returns that decision. */

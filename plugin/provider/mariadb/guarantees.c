@@ -1,7 +1,7 @@
 /* See guarantees.h. */
 #include "plugin/provider/mariadb/guarantees.h"
 
-#include "plugin/provider/mariadb/server/symbols.h"
+#include "plugin/provider/mariadb/server/abi/symbols.h"
 
 #include <string.h>
 

@@ -3,7 +3,7 @@
 #include "plugin/provider/node/abilities.h"
 
 #include "plugin/provider/mariadb/abilities.h"
-#include "plugin/provider/mariadb/server/server.h"
+#include "plugin/provider/mariadb/server/abi/server.h"
 #include "plugin/provider/node/node.h"
 
 #include "wsrep/base/assert.h"

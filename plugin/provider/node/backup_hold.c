@@ -1,8 +1,8 @@
 /* Waits for a backup's lock by polling: the server makes no replicated statement wait for it. */
 #include "plugin/provider/node/backup_hold.h"
 
-#include "plugin/provider/mariadb/server/backup_lock.h"
-#include "plugin/provider/mariadb/server/server.h"
+#include "plugin/provider/mariadb/server/abi/server.h"
+#include "plugin/provider/mariadb/server/locks/backup_lock.h"
 #include "plugin/provider/node/node.h"
 
 #include "wsrep/base/logger.h"

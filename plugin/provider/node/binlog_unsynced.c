@@ -3,8 +3,8 @@
  * last seqno may be that of a view or of DDL. */
 #include "plugin/provider/node/binlog_unsynced.h"
 
-#include "plugin/provider/mariadb/server/binlog_files.h"
-#include "plugin/provider/mariadb/server/session.h"
+#include "plugin/provider/mariadb/server/durability/binlog_files.h"
+#include "plugin/provider/mariadb/server/session/session.h"
 #include "plugin/provider/node/binlog_report.h"
 
 #include "sst/state/recovery_marks.h"

@@ -2,10 +2,10 @@
 #include "plugin/provider/node/commit_settings.h"
 
 #include "plugin/provider/mariadb/hooks/binlog.h"
-#include "plugin/provider/mariadb/server/innodb.h"
-#include "plugin/provider/mariadb/server/server.h"
-#include "plugin/provider/mariadb/server/session.h"
-#include "plugin/provider/mariadb/server/unsynced_commit.h"
+#include "plugin/provider/mariadb/server/abi/server.h"
+#include "plugin/provider/mariadb/server/durability/innodb.h"
+#include "plugin/provider/mariadb/server/durability/unsynced_commit.h"
+#include "plugin/provider/mariadb/server/session/session.h"
 #include "plugin/provider/node/node.h"
 
 struct ls_commit_plan ls_node_plan_commit(const struct ls_provider *p,

@@ -1,7 +1,7 @@
 /* Reads the server's locks, but only while no client commits. */
 #include "plugin/provider/node/commit_wait.h"
 
-#include "plugin/provider/mariadb/server/blocker.h"
+#include "plugin/provider/mariadb/server/locks/blocker.h"
 #include "plugin/provider/node/proxy_clients.h"
 
 #include "wsrep/base/logger.h"

@@ -1,7 +1,7 @@
 /* See engine_choice.h. */
 #include "plugin/provider/node/engine_choice.h"
 
-#include "plugin/provider/mariadb/server/transparent.h"
+#include "plugin/provider/mariadb/server/transparent/transparent.h"
 #include "plugin/provider/node/fatal.h"
 #include "plugin/provider/node/node.h"
 

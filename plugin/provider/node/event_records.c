@@ -2,7 +2,7 @@
 #include "plugin/provider/node/event_records.h"
 
 #include "plugin/provider/mariadb/formats/rewrite.h"
-#include "plugin/provider/mariadb/server/frm_file.h"
+#include "plugin/provider/mariadb/server/schema/frm_file.h"
 #include "plugin/provider/node/event_mutex.h"
 
 #include "plugin/binlog/table_writes.h"

@@ -2,11 +2,11 @@
  * between cannot hide the fault. */
 #include "plugin/provider/node/fatal.h"
 
-#include "plugin/provider/mariadb/server/constants.h"
-#include "plugin/provider/mariadb/server/innodb.h"
-#include "plugin/provider/mariadb/server/server.h"
+#include "plugin/provider/mariadb/server/abi/server.h"
+#include "plugin/provider/mariadb/server/durability/innodb.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/replica.h"
+#include "plugin/server/constants.h"
 
 #include "sst/state/exit_position.h"
 #include "sst/state/recovery_marks.h"

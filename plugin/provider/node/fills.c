@@ -1,7 +1,7 @@
 /* Takes no lock for the usual write-set, which neither fills a gap nor removes a parent. */
 #include "plugin/provider/node/fills.h"
 
-#include "plugin/provider/mariadb/server/victim.h"
+#include "plugin/provider/mariadb/server/locks/victim.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/order/trx.h"
 

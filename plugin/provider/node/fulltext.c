@@ -2,8 +2,8 @@
  * looks the ids up after each DDL statement: a rebuilt table has a new id. */
 #include "plugin/provider/node/fulltext.h"
 
-#include "plugin/provider/mariadb/server/changed_tables.h"
-#include "plugin/provider/mariadb/server/fulltext_tables.h"
+#include "plugin/provider/mariadb/server/schema/changed_tables.h"
+#include "plugin/provider/mariadb/server/schema/fulltext_tables.h"
 
 #include "wsrep/base/assert.h"
 #include "wsrep/base/logger.h"

@@ -2,7 +2,7 @@
  * progress. */
 #include "plugin/provider/node/ist.h"
 
-#include "plugin/provider/mariadb/server/services.h"
+#include "plugin/provider/mariadb/server/abi/services.h"
 #include "plugin/provider/node/node.h"
 
 #include "wsrep/base/logger.h"

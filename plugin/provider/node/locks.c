@@ -1,7 +1,7 @@
 /* See locks.h. */
 #include "plugin/provider/node/locks.h"
 
-#include "plugin/provider/mariadb/server/lock_holders.h"
+#include "plugin/provider/mariadb/server/locks/lock_holders.h"
 
 #include "wsrep/base/assert.h"
 #include "wsrep/base/logger.h"

@@ -33,7 +33,8 @@
  *   ls-log-write   writes a large entry (gcomm/log/large.h)
  *   ls-log-read    reads the log for other nodes; one for batches, one for large entries
  *                  (gcomm/log/read_thread.h)
- *   ls-settings    reads the server's variables by SQL, without patches (mariadb/server/mirror.h)
+ *   ls-settings    reads the server's variables by SQL, without patches
+ *                  (mariadb/server/abi/mirror.h)
  *   ls-causal      asks the server whether causal reads have ended (client/causal.h)
  *   ls-fulltext    watches the tables whose full-text index may be damaged (node/fulltext.h)
  *
@@ -45,14 +46,16 @@
  *   ls-change      finds out what that change has made of the table (ddl/change_table.h)
  *   ls-survey      reads this node's copy of a table for a survey (ddl/surveys.h)
  *   ls-locks       closes the connections that have lost their named locks (node/locks.h)
- *   ls-foreign     reads the foreign keys that have changed (mariadb/server/foreign_keys.h)
- *   ls-sql         runs a query for a thread that is in a statement (mariadb/server/local_sql.h)
- *   ls-redo        has InnoDB write its redo log, likewise (mariadb/server/redo_sql.h)
- *   ls-accounts    reads the digest of accounts, likewise (mariadb/server/accounts.h)
+ *   ls-foreign     reads the foreign keys that have changed (mariadb/server/schema/foreign_keys.h)
+ *   ls-sql         runs a query for a thread that is in a statement
+ *                  (mariadb/server/sql/local_sql.h)
+ *   ls-redo        has InnoDB write its redo log, likewise (mariadb/server/durability/redo_sql.h)
+ *   ls-accounts    reads the digest of accounts, likewise (mariadb/server/checks/accounts.h)
  *   ls-source      starts the threads of an asynchronous replica (node/source_start.h)
- *   ls-source-sql  runs one step for that replica (mariadb/server/async_replica.h)
- *   ls-layouts     verifies layouts with a connection of its own (mariadb/server/layouts.h)
- *   ls-revive      revives InnoDB's purge after DDL has killed it (mariadb/server/innodb_purge.h)
+ *   ls-source-sql  runs one step for that replica (mariadb/server/durability/async_replica.h)
+ *   ls-layouts     verifies layouts with a connection of its own (mariadb/server/abi/layouts.h)
+ *   ls-revive      revives InnoDB's purge after DDL has killed it
+ *                  (mariadb/server/locks/innodb_purge.h)
  *   dns            resolves one name (wsrep/os/dns.c)
  *
  * libuv's pool checks the allow list, drops segments from the page cache and frees huge buffers
@@ -72,8 +75,8 @@
 #include "gcomm/options/provider_options.h"
 #include "plugin/provider/mariadb/compat.h"
 #include "plugin/provider/mariadb/formats/summary.h"
-#include "plugin/provider/mariadb/server/binlog_files.h"
-#include "plugin/provider/mariadb/server/innodb.h"
+#include "plugin/provider/mariadb/server/durability/binlog_files.h"
+#include "plugin/provider/mariadb/server/durability/innodb.h"
 #include "plugin/provider/node/fitness_rule.h"
 #include "plugin/provider/node/link.h"
 #include "plugin/provider/node/pause_state.h"

@@ -2,9 +2,9 @@
 #include "plugin/provider/node/proxy_clients.h"
 
 #include "plugin/provider/mariadb/hooks/statement_end.h"
-#include "plugin/provider/mariadb/server/client_socket.h"
-#include "plugin/provider/mariadb/server/connections.h"
-#include "plugin/provider/mariadb/server/server.h"
+#include "plugin/provider/mariadb/server/abi/server.h"
+#include "plugin/provider/mariadb/server/session/client_socket.h"
+#include "plugin/provider/mariadb/server/session/connections.h"
 
 #include "wsrep/os/address.h"
 #include "wsrep/os/clock.h"

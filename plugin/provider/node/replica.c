@@ -1,8 +1,8 @@
 /* See replica.h. */
 #include "plugin/provider/node/replica.h"
 
-#include "plugin/provider/mariadb/server/server.h"
-#include "plugin/provider/mariadb/server/session.h"
+#include "plugin/provider/mariadb/server/abi/server.h"
+#include "plugin/provider/mariadb/server/session/session.h"
 #include "plugin/provider/node/node.h"
 
 #include "wsrep/base/logger.h"
@@ -43,7 +43,8 @@ bool ls_replica_refuses_write(const struct ls_provider *p)
 }
 
 /* With a binary log the server forgets a failed CREATE TABLE ... SELECT, and only the error that it
- * raises afterwards ends that (mariadb/server/replace_table.h). It raises none if one is set. */
+ * raises afterwards ends that (mariadb/server/checks/replace_table.h). It raises none if one is
+ * set. */
 bool ls_replica_refuses_commit(const struct ls_provider *p)
 {
     const char *why = refusal(p);

@@ -1,8 +1,8 @@
 /* See source_position.h. */
 #include "plugin/provider/node/source_position.h"
 
-#include "plugin/provider/mariadb/server/server.h"
-#include "plugin/provider/mariadb/server/session.h"
+#include "plugin/provider/mariadb/server/abi/server.h"
+#include "plugin/provider/mariadb/server/session/session.h"
 #include "plugin/provider/node/node.h"
 
 #include "sst/state/recovery_marks.h"

@@ -14,7 +14,7 @@
 #ifndef LS_PROVIDER_NODE_SOURCE_POSITION_H
 #define LS_PROVIDER_NODE_SOURCE_POSITION_H
 
-#include "plugin/provider/mariadb/server/async_replica.h"
+#include "plugin/provider/mariadb/server/durability/async_replica.h"
 
 #include "wsrep/writeset/writeset.h"
 

@@ -1,9 +1,9 @@
 /* See source_start.h. */
 #include "plugin/provider/node/source_start.h"
 
-#include "plugin/provider/mariadb/server/async_replica.h"
-#include "plugin/provider/mariadb/server/local_sql.h"
-#include "plugin/provider/mariadb/server/server.h"
+#include "plugin/provider/mariadb/server/abi/server.h"
+#include "plugin/provider/mariadb/server/durability/async_replica.h"
+#include "plugin/provider/mariadb/server/sql/local_sql.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/source_position.h"
 

@@ -2,7 +2,7 @@
 #include "plugin/provider/node/stall.h"
 
 #include "plugin/provider/mariadb/formats/summary.h"
-#include "plugin/provider/mariadb/server/data_files.h"
+#include "plugin/provider/mariadb/server/durability/data_files.h"
 #include "plugin/provider/node/commit_wait.h"
 #include "plugin/provider/node/long_ddl.h"
 #include "plugin/provider/node/node.h"

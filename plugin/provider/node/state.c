@@ -1,7 +1,7 @@
 /* Shifts the node state, submits STATE entries and derives the flow control limit. */
 #include "plugin/provider/node/state.h"
 
-#include "plugin/provider/mariadb/server/services.h"
+#include "plugin/provider/mariadb/server/abi/services.h"
 #include "plugin/provider/node/ist.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/replica.h"

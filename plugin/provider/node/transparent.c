@@ -1,7 +1,7 @@
 /* See transparent.h. */
 #include "plugin/provider/node/transparent.h"
 
-#include "plugin/provider/mariadb/server/transparent.h"
+#include "plugin/provider/mariadb/server/transparent/transparent.h"
 #include "plugin/provider/node/node.h"
 
 #include "sst/state/recovery_marks.h"

@@ -1,10 +1,10 @@
 /* A list of the connections that execute ordered work. */
 #include "plugin/provider/order/running.h"
 
-#include "plugin/provider/mariadb/server/changed_tables.h"
-#include "plugin/provider/mariadb/server/lock_waits.h"
-#include "plugin/provider/mariadb/server/server.h"
-#include "plugin/provider/mariadb/server/table_traits.h"
+#include "plugin/provider/mariadb/server/abi/server.h"
+#include "plugin/provider/mariadb/server/locks/lock_waits.h"
+#include "plugin/provider/mariadb/server/schema/changed_tables.h"
+#include "plugin/provider/mariadb/server/schema/table_traits.h"
 
 #include "wsrep/os/clock.h"
 

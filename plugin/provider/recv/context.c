@@ -1,7 +1,7 @@
 /* Creates, resets and destroys the state in context.h. */
 #include "plugin/provider/recv/context.h"
 
-#include "plugin/provider/mariadb/server/ready.h"
+#include "plugin/provider/mariadb/server/session/ready.h"
 
 #include "wsrep/base/assert.h"
 

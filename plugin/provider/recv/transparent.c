@@ -3,8 +3,8 @@
 
 #include "plugin/provider/mariadb/hooks/generated_ids.h"
 #include "plugin/provider/mariadb/hooks/sequence_values.h"
-#include "plugin/provider/mariadb/server/id_step.h"
-#include "plugin/provider/mariadb/server/transparent.h"
+#include "plugin/provider/mariadb/server/transparent/id_step.h"
+#include "plugin/provider/mariadb/server/transparent/transparent.h"
 #include "plugin/provider/node/abilities.h"
 #include "plugin/provider/node/engine_choice.h"
 #include "plugin/provider/node/fatal.h"

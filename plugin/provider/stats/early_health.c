@@ -2,8 +2,8 @@
  * initializes it. */
 #include "plugin/provider/stats/early_health.h"
 
-#include "plugin/provider/mariadb/server/script_options.h"
-#include "plugin/provider/mariadb/server/symbols.h"
+#include "plugin/provider/mariadb/server/abi/symbols.h"
+#include "plugin/provider/mariadb/server/startup/script_options.h"
 #include "plugin/provider/stats/export.h"
 
 #include <dlfcn.h>

@@ -4,7 +4,7 @@
 #include "plugin/provider/apply/context.h"
 #include "plugin/provider/apply/discarded.h"
 #include "plugin/provider/ddl/compare.h"
-#include "plugin/provider/mariadb/server/digest.h"
+#include "plugin/provider/mariadb/server/schema/digest.h"
 #include "plugin/provider/node/long_ddl.h"
 #include "plugin/provider/node/node.h"
 

@@ -3,8 +3,8 @@
 
 #include "plugin/problems/node.h"
 #include "plugin/problems/serving.h"
-#include "plugin/provider/mariadb/server/local_index.h"
-#include "plugin/provider/mariadb/server/server.h"
+#include "plugin/provider/mariadb/server/abi/server.h"
+#include "plugin/provider/mariadb/server/session/local_index.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/writer.h"
 #include "plugin/provider/stats/variables.h"

@@ -1,8 +1,8 @@
 /* Answers each connection to the status socket with the exported status. */
 #include "plugin/provider/stats/socket.h"
 
-#include "plugin/provider/mariadb/server/recover.h"
-#include "plugin/provider/mariadb/server/symbols.h"
+#include "plugin/provider/mariadb/server/abi/symbols.h"
+#include "plugin/provider/mariadb/server/durability/recover.h"
 #include "plugin/provider/stats/early_health.h"
 #include "plugin/provider/stats/export.h"
 

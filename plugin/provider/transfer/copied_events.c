@@ -1,7 +1,7 @@
 /* See copied_events.h. */
 #include "plugin/provider/transfer/copied_events.h"
 
-#include "plugin/provider/mariadb/server/scheduled_events.h"
+#include "plugin/provider/mariadb/server/transparent/scheduled_events.h"
 #include "plugin/provider/node/fatal.h"
 #include "plugin/provider/node/node.h"
 

@@ -1,7 +1,7 @@
 /* See gtid_domain.h. */
 #include "plugin/provider/transfer/gtid_domain.h"
 
-#include "plugin/provider/mariadb/server/server.h"
+#include "plugin/provider/mariadb/server/abi/server.h"
 #include "plugin/provider/node/node.h"
 
 #include "sst/state/recovery_marks.h"

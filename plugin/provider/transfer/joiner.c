@@ -1,15 +1,15 @@
 /* Requests an SST and waits for it on the applier that holds the barrier item, so that nothing
  * is applied meanwhile. The delivery thread goes on and fills the certification index. */
 #include "plugin/provider/transfer/joiner.h"
-#include "plugin/provider/mariadb/server/upgrade.h"
+#include "plugin/provider/mariadb/server/startup/upgrade.h"
 #include "plugin/provider/node/source_start.h"
 #include "plugin/provider/node/writer.h"
 
 #include "plugin/provider/apply/votes.h"
 #include "plugin/provider/ddl/mark.h"
 #include "plugin/provider/ddl/report.h"
-#include "plugin/provider/mariadb/server/recover.h"
-#include "plugin/provider/mariadb/server/server.h"
+#include "plugin/provider/mariadb/server/abi/server.h"
+#include "plugin/provider/mariadb/server/durability/recover.h"
 #include "plugin/provider/node/fatal.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/state.h"

@@ -3,9 +3,9 @@
 #include "plugin/provider/transfer/rejoin.h"
 
 #include "plugin/provider/ddl/report.h"
-#include "plugin/provider/mariadb/server/recover.h"
-#include "plugin/provider/mariadb/server/script_options.h"
-#include "plugin/provider/mariadb/server/server.h"
+#include "plugin/provider/mariadb/server/abi/server.h"
+#include "plugin/provider/mariadb/server/durability/recover.h"
+#include "plugin/provider/mariadb/server/startup/script_options.h"
 #include "plugin/provider/node/fatal.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/transfer/context.h"

@@ -2,7 +2,7 @@
  * tunnel; other threads use it only under `lock`. */
 #include "plugin/provider/transfer/transport.h"
 
-#include "plugin/provider/mariadb/server/script_options.h"
+#include "plugin/provider/mariadb/server/startup/script_options.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/transfer/context.h"
 #include "plugin/provider/transfer/watch.h"

@@ -2,7 +2,7 @@
  * donor the size of its data, the joiner what has arrived. A tunnel counts that itself. */
 #include "plugin/provider/transfer/watch.h"
 
-#include "plugin/provider/mariadb/server/server.h"
+#include "plugin/provider/mariadb/server/abi/server.h"
 #include "plugin/provider/node/ist.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/transfer/context.h"

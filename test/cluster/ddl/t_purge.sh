@@ -1,4 +1,4 @@
-# A schema change ends whoever uses its table, InnoDB's purge as well (plugin/provider/mariadb/server/innodb_purge.h). Where a table has an index
+# A schema change ends whoever uses its table, InnoDB's purge as well (plugin/provider/mariadb/server/locks/innodb_purge.h). Where a table has an index
 # on a virtual column row versions stayed from then on, and the servers took memory until the kernel ended them.
 . "$(dirname "$0")/lib.sh"
 test_begin

@@ -30,7 +30,7 @@ for part in 'pages ' 'table _ZTV.* provider.so' 'variable=error_handler_hook.* p
     expect "with patches it finds $part" has _patched "^> $part"
 done
 
-public=$(sed -n '/ public_symbols\[\] = /,/^};/p' "$LS_ROOT/plugin/provider/mariadb/server/symbols.c" | grep -o '"[^"]*"' | tr -d '"')
+public=$(sed -n '/ public_symbols\[\] = /,/^};/p' "$LS_ROOT/plugin/provider/mariadb/server/abi/symbols.c" | grep -o '"[^"]*"' | tr -d '"')
 undeclared() {
     local name
     for name in $public; do grep -rqw --exclude-dir=private "$name" /usr/include/mariadb/server || echo "$name"; done

@@ -3,7 +3,7 @@
 #include "plugin/provider/ddl/rules/error_classes.h"
 #include "plugin/provider/ddl/rules/outcomes.h"
 #include "plugin/provider/mariadb/formats/rewrite.h"
-#include "plugin/provider/mariadb/server/definitions.h"
+#include "plugin/provider/mariadb/server/schema/definitions.h"
 #include "plugin/provider/order/ballot.h"
 #include "plugin/records/clearances.h"
 

@@ -1,6 +1,6 @@
 /* Which definitions a statement touches, and which texts of SHOW CREATE count as equal. */
-#include "plugin/provider/mariadb/server/definitions.h"
-#include "plugin/provider/mariadb/server/objects.h"
+#include "plugin/provider/mariadb/server/schema/definitions.h"
+#include "plugin/provider/mariadb/server/schema/objects.h"
 #include "plugin/sql/definition_hash.h"
 
 #include <setjmp.h>

@@ -2,11 +2,11 @@
  * table of symbols; test/cluster/server/t_server_symbols.sh has the real server. */
 #include "plugin/provider/mariadb/compat.h"
 #include "plugin/provider/mariadb/hooks/error_handler.h"
-#include "plugin/provider/mariadb/server/innodb.h"
-#include "plugin/provider/mariadb/server/ready.h"
-#include "plugin/provider/mariadb/server/series.h"
-#include "plugin/provider/mariadb/server/server.h"
-#include "plugin/provider/mariadb/server/symbols.h"
+#include "plugin/provider/mariadb/server/abi/series.h"
+#include "plugin/provider/mariadb/server/abi/server.h"
+#include "plugin/provider/mariadb/server/abi/symbols.h"
+#include "plugin/provider/mariadb/server/durability/innodb.h"
+#include "plugin/provider/mariadb/server/session/ready.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

@@ -5,8 +5,8 @@
 #define LS_PROVIDER_DDL_BUILD_BUILDS_H
 
 #include "plugin/provider/ddl/rules/builders.h"
-#include "plugin/provider/mariadb/server/constants.h"
 #include "plugin/records/clearances.h"
+#include "plugin/server/constants.h"
 #include "plugin/sql/statement.h"
 
 #include "wsrep/api/wsrep_api.h"

@@ -2,12 +2,12 @@
  * while. Sessions whose locks overlap could otherwise put it off for ever. */
 #include "plugin/provider/ddl/build/holders.h"
 
-#include "plugin/provider/mariadb/server/foreign_keys.h"
-#include "plugin/provider/mariadb/server/frm_file.h"
-#include "plugin/provider/mariadb/server/lock_holders.h"
-#include "plugin/provider/mariadb/server/lock_waits.h"
-#include "plugin/provider/mariadb/server/server.h"
-#include "plugin/provider/mariadb/server/table_locks.h"
+#include "plugin/provider/mariadb/server/abi/server.h"
+#include "plugin/provider/mariadb/server/locks/lock_holders.h"
+#include "plugin/provider/mariadb/server/locks/lock_waits.h"
+#include "plugin/provider/mariadb/server/locks/table_locks.h"
+#include "plugin/provider/mariadb/server/schema/foreign_keys.h"
+#include "plugin/provider/mariadb/server/schema/frm_file.h"
 
 #include "wsrep/base/logger.h"
 #include "wsrep/os/clock.h"

@@ -3,7 +3,7 @@
 
 #include "plugin/provider/apply/context.h"
 #include "plugin/provider/ddl/build/builds.h"
-#include "plugin/provider/mariadb/server/local_sql.h"
+#include "plugin/provider/mariadb/server/sql/local_sql.h"
 #include "plugin/provider/node/node.h"
 
 #include <stdlib.h>

@@ -3,8 +3,8 @@
  * parent. */
 #include "plugin/provider/ddl/build/parents.h"
 
-#include "plugin/provider/mariadb/server/local_sql.h"
-#include "plugin/provider/mariadb/server/refuse.h"
+#include "plugin/provider/mariadb/server/checks/refuse.h"
+#include "plugin/provider/mariadb/server/sql/local_sql.h"
 #include "plugin/records/note.h"
 
 #include "wsrep/base/assert.h"

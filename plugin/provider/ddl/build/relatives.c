@@ -1,8 +1,8 @@
 /* Asks the list of foreign keys, which needs no lock on a table. */
 #include "plugin/provider/ddl/build/relatives.h"
 
-#include "plugin/provider/mariadb/server/foreign_keys.h"
-#include "plugin/provider/mariadb/server/frm_file.h"
+#include "plugin/provider/mariadb/server/schema/foreign_keys.h"
+#include "plugin/provider/mariadb/server/schema/frm_file.h"
 #include "plugin/records/note.h"
 
 #include "wsrep/base/assert.h"

@@ -6,7 +6,7 @@
 #ifndef LS_PROVIDER_DDL_BUILD_RELATIVES_H
 #define LS_PROVIDER_DDL_BUILD_RELATIVES_H
 
-#include "plugin/provider/mariadb/server/refuse.h"
+#include "plugin/provider/mariadb/server/checks/refuse.h"
 #include "wsrep/api/wsrep_api.h"
 
 #include <stdbool.h>

@@ -3,10 +3,10 @@
 
 #include "plugin/provider/apply/context.h"
 #include "plugin/provider/mariadb/hooks/stored_position.h"
-#include "plugin/provider/mariadb/server/backup_lock.h"
-#include "plugin/provider/mariadb/server/definitions.h"
-#include "plugin/provider/mariadb/server/server.h"
-#include "plugin/provider/mariadb/server/table_locks.h"
+#include "plugin/provider/mariadb/server/abi/server.h"
+#include "plugin/provider/mariadb/server/locks/backup_lock.h"
+#include "plugin/provider/mariadb/server/locks/table_locks.h"
+#include "plugin/provider/mariadb/server/schema/definitions.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/records/build_rule.h"
 

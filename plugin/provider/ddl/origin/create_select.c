@@ -1,9 +1,9 @@
 /* See create_select.h. */
 #include "plugin/provider/ddl/origin/create_select.h"
 
-#include "plugin/provider/mariadb/server/server.h"
-#include "plugin/provider/mariadb/server/session.h"
-#include "plugin/provider/mariadb/server/statement_session.h"
+#include "plugin/provider/mariadb/server/abi/server.h"
+#include "plugin/provider/mariadb/server/session/session.h"
+#include "plugin/provider/mariadb/server/session/statement_session.h"
 #include "plugin/provider/node/engine_choice.h"
 #include "plugin/sql/engines.h"
 #include "plugin/sql/misread.h"

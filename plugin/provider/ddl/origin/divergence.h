@@ -4,7 +4,7 @@
 #define LS_PROVIDER_DDL_ORIGIN_DIVERGENCE_H
 
 #include "plugin/provider/ddl/rules/existing_rows.h"
-#include "plugin/provider/mariadb/server/local_sql.h"
+#include "plugin/provider/mariadb/server/sql/local_sql.h"
 #include "wsrep/api/wsrep_api.h"
 
 #include <stddef.h>

@@ -2,10 +2,10 @@
 #include "plugin/provider/ddl/origin/engine_refusal.h"
 
 #include "plugin/provider/ddl/table_facts.h"
-#include "plugin/provider/mariadb/server/nested_sql.h"
-#include "plugin/provider/mariadb/server/server.h"
-#include "plugin/provider/mariadb/server/session.h"
-#include "plugin/provider/mariadb/server/statement_session.h"
+#include "plugin/provider/mariadb/server/abi/server.h"
+#include "plugin/provider/mariadb/server/session/session.h"
+#include "plugin/provider/mariadb/server/session/statement_session.h"
+#include "plugin/provider/mariadb/server/sql/nested_sql.h"
 #include "plugin/sql/engines.h"
 
 #include <stdio.h>

@@ -4,11 +4,11 @@
 #include "plugin/provider/ddl/local_failure.h"
 #include "plugin/provider/ddl/rules/error_classes.h"
 #include "plugin/provider/mariadb/formats/rewrite.h"
-#include "plugin/provider/mariadb/server/accounts.h"
-#include "plugin/provider/mariadb/server/refuse.h"
-#include "plugin/provider/mariadb/server/server.h"
-#include "plugin/provider/mariadb/server/session.h"
-#include "plugin/provider/mariadb/server/temporary.h"
+#include "plugin/provider/mariadb/server/abi/server.h"
+#include "plugin/provider/mariadb/server/checks/accounts.h"
+#include "plugin/provider/mariadb/server/checks/refuse.h"
+#include "plugin/provider/mariadb/server/checks/temporary.h"
+#include "plugin/provider/mariadb/server/session/session.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/records/old_formats.h"
 
@@ -81,8 +81,8 @@ static enum ls_ddl_change change_of(const struct ls_provider *p, const struct ls
                : LS_CHANGE_UNKNOWN;
 }
 
-/* An applier sees some errors that the server clears (mariadb/server/hidden_error.h). With RENAME
- * TO, the first table is the new name. */
+/* An applier sees some errors that the server clears (mariadb/server/applier/hidden_error.h). With
+ * RENAME TO, the first table is the new name. */
 static bool may_have_cleared_error(const struct ls_provider *p, const struct ls_local_toi *t)
 {
     return t->facts.command == LS_COMMAND_MAINTAIN ||

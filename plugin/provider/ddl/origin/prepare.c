@@ -7,9 +7,9 @@
 #include "plugin/provider/ddl/origin/survey.h"
 #include "plugin/provider/mariadb/formats/rewrite.h"
 #include "plugin/provider/mariadb/hooks/exempt.h"
-#include "plugin/provider/mariadb/server/query_event.h"
-#include "plugin/provider/mariadb/server/server.h"
-#include "plugin/provider/mariadb/server/unreplicated.h"
+#include "plugin/provider/mariadb/server/abi/server.h"
+#include "plugin/provider/mariadb/server/checks/unreplicated.h"
+#include "plugin/provider/mariadb/server/sql/query_event.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/state.h"
 

@@ -5,7 +5,7 @@
 #include "plugin/provider/ddl/sorted.h"
 #include "plugin/provider/ddl/surveys.h"
 #include "plugin/provider/ddl/table_facts.h"
-#include "plugin/provider/mariadb/server/server.h"
+#include "plugin/provider/mariadb/server/abi/server.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/replica.h"
 #include "plugin/provider/node/state.h"

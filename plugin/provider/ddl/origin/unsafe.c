@@ -4,8 +4,8 @@
 #include "plugin/provider/ddl/origin/divergence.h"
 #include "plugin/provider/ddl/origin/survey.h"
 #include "plugin/provider/ddl/sorted.h"
-#include "plugin/provider/mariadb/server/refuse.h"
-#include "plugin/provider/mariadb/server/server.h"
+#include "plugin/provider/mariadb/server/abi/server.h"
+#include "plugin/provider/mariadb/server/checks/refuse.h"
 #include "plugin/provider/node/node.h"
 
 #include "wsrep/base/logger.h"

@@ -1,7 +1,7 @@
 /* See conversion.h. */
 #include "plugin/provider/ddl/rules/conversion.h"
 
-#include "plugin/provider/mariadb/server/constants.h"
+#include "plugin/server/constants.h"
 
 #include <stddef.h>
 #include <string.h>

@@ -1,7 +1,7 @@
 /* See copies.h. */
 #include "plugin/provider/ddl/rules/copies.h"
 
-#include "plugin/provider/mariadb/server/constants.h"
+#include "plugin/server/constants.h"
 
 #include <stdarg.h>
 #include <stdio.h>

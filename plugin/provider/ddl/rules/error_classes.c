@@ -1,7 +1,7 @@
 /* Classes of the server's errors. */
 #include "plugin/provider/ddl/rules/error_classes.h"
 
-#include "plugin/provider/mariadb/server/constants.h"
+#include "plugin/server/constants.h"
 
 #include <stddef.h>
 

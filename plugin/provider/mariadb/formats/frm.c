@@ -13,7 +13,7 @@
  *            of its text (2) and of its name (1), the name and the text */
 #include "plugin/provider/mariadb/formats/frm.h"
 
-#include "plugin/provider/mariadb/server/constants.h"
+#include "plugin/server/constants.h"
 #include "plugin/sql/functions.h"
 #include "wsrep/base/cursor.h"
 

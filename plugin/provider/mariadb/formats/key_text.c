@@ -4,7 +4,7 @@
 
 #include "certification/traits/collation.h"
 #include "plugin/provider/mariadb/formats/uca.h"
-#include "plugin/provider/mariadb/server/constants.h"
+#include "plugin/server/constants.h"
 
 #include "wsrep/base/cursor.h"
 #include "wsrep/base/text.h"

@@ -1,7 +1,7 @@
 /* Copies binary log events, with another text or other variables in each query event. */
 #include "plugin/provider/mariadb/formats/rewrite.h"
 
-#include "plugin/provider/mariadb/server/constants.h"
+#include "plugin/server/constants.h"
 #include "plugin/sql/generated.h"
 #include "wsrep/base/assert.h"
 

@@ -1,7 +1,7 @@
 /* Reads the first level of the server's weight tables backwards. */
 #include "plugin/provider/mariadb/formats/uca.h"
 
-#include "plugin/provider/mariadb/server/structs.h"
+#include "plugin/provider/mariadb/server/abi/structs.h"
 
 #include <stdbool.h>
 

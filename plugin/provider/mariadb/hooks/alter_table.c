@@ -3,10 +3,10 @@
 #include "plugin/provider/mariadb/hooks/alter_table.h"
 
 #include "plugin/provider/mariadb/hooks/slots.h"
-#include "plugin/provider/mariadb/server/local_sql.h"
-#include "plugin/provider/mariadb/server/server.h"
-#include "plugin/provider/mariadb/server/session.h"
-#include "plugin/provider/mariadb/server/symbols.h"
+#include "plugin/provider/mariadb/server/abi/server.h"
+#include "plugin/provider/mariadb/server/abi/symbols.h"
+#include "plugin/provider/mariadb/server/session/session.h"
+#include "plugin/provider/mariadb/server/sql/local_sql.h"
 
 #include <stdatomic.h>
 

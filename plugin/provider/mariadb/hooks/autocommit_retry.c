@@ -5,11 +5,11 @@
 #include "plugin/provider/mariadb/hooks/failed_statement.h"
 #include "plugin/provider/mariadb/hooks/generated_ids.h"
 #include "plugin/provider/mariadb/hooks/parsed.h"
-#include "plugin/provider/mariadb/server/connection_fields.h"
-#include "plugin/provider/mariadb/server/first_attempt.h"
-#include "plugin/provider/mariadb/server/server.h"
-#include "plugin/provider/mariadb/server/session.h"
-#include "plugin/provider/mariadb/server/traceless_write.h"
+#include "plugin/provider/mariadb/server/abi/connection_fields.h"
+#include "plugin/provider/mariadb/server/abi/server.h"
+#include "plugin/provider/mariadb/server/checks/traceless_write.h"
+#include "plugin/provider/mariadb/server/session/first_attempt.h"
+#include "plugin/provider/mariadb/server/session/session.h"
 
 #include <limits.h>
 #include <stddef.h>

@@ -4,10 +4,10 @@
 
 #include "plugin/provider/mariadb/hooks/exempt.h"
 #include "plugin/provider/mariadb/hooks/slots.h"
-#include "plugin/provider/mariadb/server/binlog_files.h"
-#include "plugin/provider/mariadb/server/constants.h"
-#include "plugin/provider/mariadb/server/server.h"
-#include "plugin/provider/mariadb/server/symbols.h"
+#include "plugin/provider/mariadb/server/abi/server.h"
+#include "plugin/provider/mariadb/server/abi/symbols.h"
+#include "plugin/provider/mariadb/server/durability/binlog_files.h"
+#include "plugin/server/constants.h"
 
 #include <stdatomic.h>
 #include <string.h>

@@ -2,15 +2,15 @@
 #include "plugin/provider/mariadb/hooks/error_handler.h"
 
 #include "plugin/provider/mariadb/hooks/refused_release.h"
-#include "plugin/provider/mariadb/server/apply_failure.h"
-#include "plugin/provider/mariadb/server/connections.h"
-#include "plugin/provider/mariadb/server/innodb_purge.h"
-#include "plugin/provider/mariadb/server/isolation.h"
-#include "plugin/provider/mariadb/server/replace_table.h"
-#include "plugin/provider/mariadb/server/server.h"
-#include "plugin/provider/mariadb/server/session.h"
-#include "plugin/provider/mariadb/server/size_error.h"
-#include "plugin/provider/mariadb/server/symbols.h"
+#include "plugin/provider/mariadb/server/abi/server.h"
+#include "plugin/provider/mariadb/server/abi/symbols.h"
+#include "plugin/provider/mariadb/server/applier/apply_failure.h"
+#include "plugin/provider/mariadb/server/checks/replace_table.h"
+#include "plugin/provider/mariadb/server/locks/innodb_purge.h"
+#include "plugin/provider/mariadb/server/session/connections.h"
+#include "plugin/provider/mariadb/server/session/isolation.h"
+#include "plugin/provider/mariadb/server/session/session.h"
+#include "plugin/provider/mariadb/server/session/size_error.h"
 
 static ls_server_error_handler *usual_handler;
 

@@ -5,12 +5,12 @@
 #include "plugin/provider/mariadb/hooks/event_job.h"
 
 #include "plugin/provider/mariadb/hooks/slots.h"
-#include "plugin/provider/mariadb/server/constants.h"
-#include "plugin/provider/mariadb/server/own_session.h"
-#include "plugin/provider/mariadb/server/server.h"
-#include "plugin/provider/mariadb/server/statement_session.h"
-#include "plugin/provider/mariadb/server/structs.h"
-#include "plugin/provider/mariadb/server/symbols.h"
+#include "plugin/provider/mariadb/server/abi/server.h"
+#include "plugin/provider/mariadb/server/abi/structs.h"
+#include "plugin/provider/mariadb/server/abi/symbols.h"
+#include "plugin/provider/mariadb/server/session/statement_session.h"
+#include "plugin/provider/mariadb/server/sql/own_session.h"
+#include "plugin/server/constants.h"
 
 #include "wsrep/base/logger.h"
 

@@ -5,14 +5,14 @@
 #include "plugin/provider/mariadb/hooks/binlog.h"
 #include "plugin/provider/mariadb/hooks/slots.h"
 #include "plugin/provider/mariadb/hooks/statement_end.h"
-#include "plugin/provider/mariadb/server/client_reads.h"
-#include "plugin/provider/mariadb/server/constants.h"
-#include "plugin/provider/mariadb/server/first_attempt.h"
-#include "plugin/provider/mariadb/server/series.h"
-#include "plugin/provider/mariadb/server/server.h"
-#include "plugin/provider/mariadb/server/symbols.h"
-#include "plugin/provider/mariadb/server/table_locks.h"
-#include "plugin/provider/mariadb/server/unsynced_commit.h"
+#include "plugin/provider/mariadb/server/abi/series.h"
+#include "plugin/provider/mariadb/server/abi/server.h"
+#include "plugin/provider/mariadb/server/abi/symbols.h"
+#include "plugin/provider/mariadb/server/durability/unsynced_commit.h"
+#include "plugin/provider/mariadb/server/locks/table_locks.h"
+#include "plugin/provider/mariadb/server/session/client_reads.h"
+#include "plugin/provider/mariadb/server/session/first_attempt.h"
+#include "plugin/server/constants.h"
 
 #include <stdatomic.h>
 #include <stddef.h>

@@ -1,8 +1,8 @@
 /* See handler_slots.h. */
 #include "plugin/provider/mariadb/hooks/handler_slots.h"
 
-#include "plugin/provider/mariadb/server/constants.h"
-#include "plugin/provider/mariadb/server/symbols.h"
+#include "plugin/provider/mariadb/server/abi/symbols.h"
+#include "plugin/server/constants.h"
 
 /* A MEM_ROOT of the public my_alloc.h, with one free block. A handler has under 4 KiB. */
 struct memory {

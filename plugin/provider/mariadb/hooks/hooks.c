@@ -20,9 +20,9 @@
 #include "plugin/provider/mariadb/hooks/stored_position.h"
 #include "plugin/provider/mariadb/hooks/sync_callback.h"
 #include "plugin/provider/mariadb/hooks/table_build.h"
-#include "plugin/provider/mariadb/server/innodb.h"
-#include "plugin/provider/mariadb/server/patches.h"
-#include "plugin/provider/mariadb/server/symbols.h"
+#include "plugin/provider/mariadb/server/abi/patches.h"
+#include "plugin/provider/mariadb/server/abi/symbols.h"
+#include "plugin/provider/mariadb/server/durability/innodb.h"
 
 #include "wsrep/os/thread.h"
 

@@ -3,9 +3,9 @@
 #include "plugin/provider/mariadb/hooks/lock_priority.h"
 
 #include "plugin/provider/mariadb/hooks/slots.h"
-#include "plugin/provider/mariadb/server/constants.h"
-#include "plugin/provider/mariadb/server/symbols.h"
-#include "plugin/provider/mariadb/server/table_locks.h"
+#include "plugin/provider/mariadb/server/abi/symbols.h"
+#include "plugin/provider/mariadb/server/locks/table_locks.h"
+#include "plugin/server/constants.h"
 
 #include <stdatomic.h>
 #include <stddef.h>

@@ -1,9 +1,9 @@
 /* See parsed.h. */
 #include "plugin/provider/mariadb/hooks/parsed.h"
 
-#include "plugin/provider/mariadb/server/constants.h"
-#include "plugin/provider/mariadb/server/server.h"
-#include "plugin/provider/mariadb/server/symbols.h"
+#include "plugin/provider/mariadb/server/abi/server.h"
+#include "plugin/provider/mariadb/server/abi/symbols.h"
+#include "plugin/server/constants.h"
 
 #include "wsrep/os/foreign.h"
 #include "wsrep/os/protection.h"

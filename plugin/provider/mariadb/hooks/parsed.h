@@ -2,8 +2,8 @@
 #ifndef LS_PROVIDER_MARIADB_HOOKS_PARSED_H
 #define LS_PROVIDER_MARIADB_HOOKS_PARSED_H
 
-#include "plugin/provider/mariadb/server/constants.h"
-#include "plugin/provider/mariadb/server/structs.h"
+#include "plugin/provider/mariadb/server/abi/structs.h"
+#include "plugin/server/constants.h"
 
 #include <stdbool.h>
 

@@ -3,10 +3,10 @@
 #include "plugin/provider/mariadb/hooks/read_lock.h"
 
 #include "plugin/provider/mariadb/hooks/slots.h"
-#include "plugin/provider/mariadb/server/backup_lock.h"
-#include "plugin/provider/mariadb/server/session.h"
-#include "plugin/provider/mariadb/server/symbols.h"
-#include "plugin/provider/mariadb/server/unreplicated.h"
+#include "plugin/provider/mariadb/server/abi/symbols.h"
+#include "plugin/provider/mariadb/server/checks/unreplicated.h"
+#include "plugin/provider/mariadb/server/locks/backup_lock.h"
+#include "plugin/provider/mariadb/server/session/session.h"
 
 #include "wsrep/base/assert.h"
 #include "wsrep/os/thread.h"

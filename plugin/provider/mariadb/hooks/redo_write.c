@@ -2,8 +2,8 @@
 #include "plugin/provider/mariadb/hooks/redo_write.h"
 
 #include "plugin/provider/mariadb/hooks/slots.h"
-#include "plugin/provider/mariadb/server/constants.h"
-#include "plugin/provider/mariadb/server/innodb.h"
+#include "plugin/provider/mariadb/server/durability/innodb.h"
+#include "plugin/server/constants.h"
 
 #include "wsrep/os/protection.h"
 

@@ -2,11 +2,11 @@
 #include "plugin/provider/mariadb/hooks/refused_release.h"
 
 #include "plugin/provider/mariadb/hooks/named_locks.h"
-#include "plugin/provider/mariadb/server/client_request.h"
-#include "plugin/provider/mariadb/server/client_socket.h"
-#include "plugin/provider/mariadb/server/connection_fields.h"
-#include "plugin/provider/mariadb/server/constants.h"
-#include "plugin/provider/mariadb/server/server.h"
+#include "plugin/provider/mariadb/server/abi/connection_fields.h"
+#include "plugin/provider/mariadb/server/abi/server.h"
+#include "plugin/provider/mariadb/server/session/client_request.h"
+#include "plugin/provider/mariadb/server/session/client_socket.h"
+#include "plugin/server/constants.h"
 #include "plugin/sql/lock_releases.h"
 
 #include "wsrep/base/logger.h"

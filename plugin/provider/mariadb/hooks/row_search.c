@@ -16,12 +16,12 @@
 
 #include "plugin/provider/mariadb/hooks/handler_slots.h"
 #include "plugin/provider/mariadb/hooks/slots.h"
-#include "plugin/provider/mariadb/server/constants.h"
-#include "plugin/provider/mariadb/server/lock_holders.h"
-#include "plugin/provider/mariadb/server/series.h"
-#include "plugin/provider/mariadb/server/server.h"
-#include "plugin/provider/mariadb/server/symbols.h"
-#include "plugin/provider/mariadb/server/table_locks.h"
+#include "plugin/provider/mariadb/server/abi/series.h"
+#include "plugin/provider/mariadb/server/abi/server.h"
+#include "plugin/provider/mariadb/server/abi/symbols.h"
+#include "plugin/provider/mariadb/server/locks/lock_holders.h"
+#include "plugin/provider/mariadb/server/locks/table_locks.h"
+#include "plugin/server/constants.h"
 
 #include <stdint.h>
 #include <stdlib.h>

@@ -6,11 +6,11 @@
 
 #include "plugin/provider/mariadb/hooks/parsed.h"
 #include "plugin/provider/mariadb/hooks/slots.h"
-#include "plugin/provider/mariadb/server/constants.h"
-#include "plugin/provider/mariadb/server/expected_error.h"
-#include "plugin/provider/mariadb/server/local_sql.h"
-#include "plugin/provider/mariadb/server/symbols.h"
-#include "plugin/provider/mariadb/server/transparent.h"
+#include "plugin/provider/mariadb/server/abi/symbols.h"
+#include "plugin/provider/mariadb/server/session/expected_error.h"
+#include "plugin/provider/mariadb/server/sql/local_sql.h"
+#include "plugin/provider/mariadb/server/transparent/transparent.h"
+#include "plugin/server/constants.h"
 
 #include "wsrep/os/foreign.h"
 

@@ -3,7 +3,7 @@
 #ifndef LS_PROVIDER_MARIADB_HOOKS_SEQUENCE_VALUES_H
 #define LS_PROVIDER_MARIADB_HOOKS_SEQUENCE_VALUES_H
 
-#include "plugin/provider/mariadb/server/sequence.h"
+#include "plugin/provider/mariadb/server/transparent/sequence.h"
 
 typedef void ls_sequence_handler(void *ctx, struct ls_sequence *s);
 

@@ -1,7 +1,7 @@
 /* See slots.h. */
 #include "plugin/provider/mariadb/hooks/slots.h"
 
-#include "plugin/provider/mariadb/server/symbols.h"
+#include "plugin/provider/mariadb/server/abi/symbols.h"
 
 #include "wsrep/os/protection.h"
 

@@ -2,12 +2,12 @@
  * functions are the words that point to code. */
 #include "plugin/provider/mariadb/hooks/stand_in.h"
 
-#include "plugin/provider/mariadb/server/constants.h"
-#include "plugin/provider/mariadb/server/local_sql.h"
-#include "plugin/provider/mariadb/server/patches.h"
-#include "plugin/provider/mariadb/server/structs.h"
-#include "plugin/provider/mariadb/server/symbols.h"
+#include "plugin/provider/mariadb/server/abi/patches.h"
+#include "plugin/provider/mariadb/server/abi/structs.h"
+#include "plugin/provider/mariadb/server/abi/symbols.h"
+#include "plugin/provider/mariadb/server/sql/local_sql.h"
 #include "plugin/records/feed.h"
+#include "plugin/server/constants.h"
 
 #include "wsrep/os/protection.h"
 

@@ -2,12 +2,12 @@
 #include "plugin/provider/mariadb/hooks/statement_end.h"
 
 #include "plugin/provider/mariadb/hooks/parsed.h"
-#include "plugin/provider/mariadb/server/connection_fields.h"
-#include "plugin/provider/mariadb/server/constants.h"
-#include "plugin/provider/mariadb/server/server.h"
-#include "plugin/provider/mariadb/server/session.h"
-#include "plugin/provider/mariadb/server/statement_session.h"
-#include "plugin/provider/mariadb/server/symbols.h"
+#include "plugin/provider/mariadb/server/abi/connection_fields.h"
+#include "plugin/provider/mariadb/server/abi/server.h"
+#include "plugin/provider/mariadb/server/abi/symbols.h"
+#include "plugin/provider/mariadb/server/session/session.h"
+#include "plugin/provider/mariadb/server/session/statement_session.h"
+#include "plugin/server/constants.h"
 #include "plugin/sql/head.h"
 
 #include <string.h>

@@ -2,10 +2,10 @@
 #include "plugin/provider/mariadb/hooks/stored_position.h"
 
 #include "plugin/provider/mariadb/hooks/slots.h"
-#include "plugin/provider/mariadb/server/constants.h"
-#include "plugin/provider/mariadb/server/series.h"
-#include "plugin/provider/mariadb/server/structs.h"
-#include "plugin/provider/mariadb/server/symbols.h"
+#include "plugin/provider/mariadb/server/abi/series.h"
+#include "plugin/provider/mariadb/server/abi/structs.h"
+#include "plugin/provider/mariadb/server/abi/symbols.h"
+#include "plugin/server/constants.h"
 
 #include <stdatomic.h>
 #include <string.h>

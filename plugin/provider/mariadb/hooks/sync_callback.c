@@ -1,11 +1,11 @@
 /* Takes the place of the server's callbacks around a sync, and does their job as well. */
 #include "plugin/provider/mariadb/hooks/sync_callback.h"
 
-#include "plugin/provider/mariadb/server/changed_tables.h"
-#include "plugin/provider/mariadb/server/constants.h"
-#include "plugin/provider/mariadb/server/data_files.h"
-#include "plugin/provider/mariadb/server/replace_table.h"
-#include "plugin/provider/mariadb/server/symbols.h"
+#include "plugin/provider/mariadb/server/abi/symbols.h"
+#include "plugin/provider/mariadb/server/checks/replace_table.h"
+#include "plugin/provider/mariadb/server/durability/data_files.h"
+#include "plugin/provider/mariadb/server/schema/changed_tables.h"
+#include "plugin/server/constants.h"
 
 static void before_sync(void)
 {

@@ -4,13 +4,13 @@
 #include "plugin/provider/mariadb/hooks/table_build.h"
 
 #include "plugin/provider/mariadb/hooks/handler_slots.h"
-#include "plugin/provider/mariadb/server/constants.h"
-#include "plugin/provider/mariadb/server/isolation.h"
-#include "plugin/provider/mariadb/server/row_faults.h"
-#include "plugin/provider/mariadb/server/series.h"
-#include "plugin/provider/mariadb/server/server.h"
-#include "plugin/provider/mariadb/server/session.h"
-#include "plugin/provider/mariadb/server/symbols.h"
+#include "plugin/provider/mariadb/server/abi/series.h"
+#include "plugin/provider/mariadb/server/abi/server.h"
+#include "plugin/provider/mariadb/server/abi/symbols.h"
+#include "plugin/provider/mariadb/server/checks/row_faults.h"
+#include "plugin/provider/mariadb/server/session/isolation.h"
+#include "plugin/provider/mariadb/server/session/session.h"
+#include "plugin/server/constants.h"
 
 #include <stdatomic.h>
 

@@ -1,0 +1,33 @@
+/* Keeps copies of the server's variables on a node that may not use their symbols (patches.h), and
+ * points the fields of ls_symbols at those copies. They begin with the options of the server's
+ * start. Once the storage engines are up, a thread reads them by SQL five times a second, so a copy
+ * can be that much behind a SET GLOBAL. */
+#ifndef LS_PROVIDER_MARIADB_SERVER_ABI_MIRROR_H
+#define LS_PROVIDER_MARIADB_SERVER_ABI_MIRROR_H
+
+#include "wsrep/base/error.h"
+
+#include <stdbool.h>
+
+/* Makes the copies from the server's options, or does nothing on a node with all patches. Call it
+ * at init, after ls_symbols_load(). It fails if the server offers no SQL service and has settings
+ * that are unsafe without one. */
+enum ls_rc ls_mirror_open(struct ls_error *err);
+/* Whether the copies are in use. If not, only the next two functions may be called. */
+bool ls_mirror_is_open(void);
+
+/* Starts the thread when the storage engines are up, and waits for its first reading. The thread
+ * calls `follow` after each reading. */
+void ls_mirror_start(void (*follow)(void *ctx), void *ctx);
+/* Ends the thread, if it runs, and waits for it. */
+void ls_mirror_stop(void);
+
+/* Whether the server has begun to open its storage engines. */
+bool ls_mirror_storage_is_open(void);
+
+bool ls_mirror_trusts_functions(void);    /* log_bin_trust_function_creators */
+unsigned ls_mirror_flush_at_commit(void); /* innodb_flush_log_at_trx_commit */
+unsigned ls_mirror_flush_timeout(void);   /* innodb_flush_log_at_timeout */
+const char *ls_mirror_redo_dir(void);     /* innodb_log_group_home_dir */
+
+#endif

@@ -1,0 +1,121 @@
+/* Overwrites session variables, and the limit of the connection's cache for the binary log. */
+#include "plugin/provider/mariadb/server/applier/applier_limits.h"
+
+#include "plugin/provider/mariadb/server/abi/server.h"
+#include "plugin/provider/mariadb/server/abi/structs.h"
+#include "plugin/provider/mariadb/server/abi/symbols.h"
+#include "plugin/server/constants.h"
+
+#include "plugin/binlog/write.h"
+#include "wsrep/base/assert.h"
+#include "wsrep/os/clock.h"
+#include "wsrep/os/spill.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define A_DAY 86400
+#define GIB (1UL << 30) /* the most that max_allowed_packet takes */
+#define TIB (1UL << 40)
+#define SET_SIZE 200
+
+/* All are as wide as a long. */
+static struct limit {
+    const char *name;
+    unsigned long none;
+    unsigned long ample; /* a fragment's connection keeps this or more; 0: SET cannot change it */
+    const void *variable;
+} limits[] = {
+    {"lock_wait_timeout", LS_LONG_TIMEOUT, A_DAY, NULL},
+    {"max_session_mem_used", INT64_MAX, TIB, NULL},
+    {"max_tmp_session_space_usage", TIB << 20, TIB, NULL},
+    {"max_allowed_packet", GIB, 0, NULL}, /* a generated column above it would become NULL */
+};
+
+#define LIMIT_COUNT (sizeof(limits) / sizeof(limits[0]))
+
+static const void *statement_time;
+
+static const void *find_variable(const char *name)
+{
+    const struct ls_symbols *s = &ls_symbols;
+
+    return s->find_variable != NULL && s->session_slot != NULL && s->global_slot != NULL
+               ? s->find_variable(name, strlen(name))
+               : NULL;
+}
+
+void ls_applier_limits_find(void)
+{
+    for (size_t i = 0; i < LIMIT_COUNT; i++) {
+        limits[i].variable = find_variable(limits[i].name);
+    }
+    statement_time = find_variable("max_statement_time");
+}
+
+/* The server sets max_binlog_cache_size or max_binlog_stmt_cache_size there after each transaction.
+ * A connection has no caches before its first rows, so those may need a second attempt. */
+static void lift_cache_limit(void *connection, bool of_transaction)
+{
+    struct ls_server_cache *cache = ls_symbols.row_cache(connection, of_transaction);
+
+    if (cache != NULL && cache->position == 0) {
+        cache->limit = INT64_MAX;
+    }
+}
+
+void ls_applier_limits_lift(void)
+{
+    void *connection = ls_server_connection();
+
+    if (connection == NULL) {
+        return;
+    }
+    for (const struct limit *l = limits; l < limits + LIMIT_COUNT; l++) {
+        if (l->variable != NULL) {
+            *(unsigned long *)ls_symbols.session_slot(l->variable, connection, NULL) = l->none;
+        }
+    }
+    if (ls_symbols.row_cache != NULL && ls_server_has_binlog()) {
+        lift_cache_limit(connection, true);
+        lift_cache_limit(connection, false);
+    }
+}
+
+/* Writes the statement. Returns whether a new connection needs it. */
+static bool compose(char text[SET_SIZE])
+{
+    bool is_needed = statement_time != NULL &&
+                     *(const double *)ls_symbols.global_slot(statement_time, NULL, NULL) > 0;
+
+    snprintf(text, SET_SIZE, "SET max_statement_time=0");
+    for (const struct limit *l = limits; l < limits + LIMIT_COUNT; l++) {
+        const unsigned long *global =
+            l->variable != NULL ? (const void *)ls_symbols.global_slot(l->variable, NULL, NULL)
+                                : NULL;
+        if (global != NULL && *global != 0 && *global < l->ample) {
+            const size_t used = strlen(text);
+            snprintf(text + used, SET_SIZE - used, ",%s=%lu", l->name, l->none);
+            is_needed = true;
+        }
+    }
+    return is_needed;
+}
+
+void *ls_applier_limits_lift_in_fragment(wsrep_buf_t *events)
+{
+    char text[SET_SIZE];
+
+    if (events->len == 0 || !compose(text)) {
+        return NULL;
+    }
+    uint8_t *copy = ls_spill_alloc(LS_EVENT_MADE_MAX + events->len);
+    LS_ASSERT(copy != NULL);
+    const uint32_t server = ls_symbols.server_id != NULL ? (uint32_t)*ls_symbols.server_id : 0;
+    const size_t size =
+        ls_event_make_timed_query((uint32_t)(ls_clock_wall_ms() / 1000), 0, server, text, copy);
+    memcpy(copy + size, events->ptr, events->len);
+    *events = (wsrep_buf_t){copy, size + events->len};
+    return copy;
+}

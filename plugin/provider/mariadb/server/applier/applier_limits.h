@@ -1,0 +1,20 @@
+/* Frees the connections that apply rows from the server's limits of time and size. The rows are
+ * committed on their origin, so a limit could only stall this node. */
+#ifndef LS_PROVIDER_MARIADB_SERVER_APPLIER_APPLIER_LIMITS_H
+#define LS_PROVIDER_MARIADB_SERVER_APPLIER_APPLIER_LIMITS_H
+
+#include "wsrep/api/wsrep_api.h"
+
+/* Looks the variables up; at init, while no plugin is being installed. */
+void ls_applier_limits_find(void);
+
+/* Lifts the limits of this thread's connection, an applier's or a replay's. The timer of
+ * max_statement_time is left to hooks/exempt.h. Call it before each write-set. */
+void ls_applier_limits_lift(void);
+
+/* Puts a statement that lifts the limits before a fragment's events, because the server applies
+ * those on a connection that the provider never sees. Points *events to the copy, and returns that
+ * for ls_spill_free(). NULL: the server's global values limit nothing. */
+void *ls_applier_limits_lift_in_fragment(wsrep_buf_t *events);
+
+#endif

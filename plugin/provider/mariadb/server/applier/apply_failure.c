@@ -1,0 +1,64 @@
+/* In place of failed rows the server orders an empty transaction, which it has not prepared. After
+ * a failed fragment it commits the removal of the earlier ones, so there only the error shows. */
+#include "plugin/provider/mariadb/server/applier/apply_failure.h"
+
+#include "plugin/provider/mariadb/server/abi/server.h"
+#include "plugin/provider/mariadb/server/abi/symbols.h"
+#include "plugin/provider/mariadb/server/session/session.h"
+#include "plugin/server/constants.h"
+
+#include "wsrep/base/text.h"
+
+#include <errno.h>
+#include <string.h>
+
+#define ERRORS_KEPT 4 /* further ones follow from these */
+#define BAD_ADDRESS "(Errcode: 14 "
+#define UNNAMED_FILE "'UNKNOWN'" /* the server keeps no name for a high descriptor */
+
+_Static_assert(EFAULT == 14, "as in BAD_ADDRESS");
+
+static _Thread_local bool raised;
+static _Thread_local struct ls_raised_error errors[ERRORS_KEPT];
+static _Thread_local size_t error_count;
+
+void ls_apply_failure_reset(void)
+{
+    raised = false;
+    error_count = 0;
+}
+
+bool ls_apply_failure_is_of_copy(unsigned code, const char *message)
+{
+    return code == LS_EE_WRITE && strstr(message, BAD_ADDRESS) != NULL &&
+           (strstr(message, "/GRA_") != NULL || strstr(message, UNNAMED_FILE) != NULL);
+}
+
+void ls_apply_failure_note(unsigned code, const char *message, bool is_first)
+{
+    if (ls_session_error() == 0) { /* a handler has taken it */
+        return;
+    }
+    raised = raised || (code != LS_ER_KEY_NOT_FOUND && code != LS_HA_ERR_CRASHED_ON_USAGE);
+    error_count = is_first ? 0 : error_count;
+    if (error_count < ERRORS_KEPT) {
+        struct ls_raised_error *e = &errors[error_count++];
+        e->code = code;
+        ls_text_copy(e->message, sizeof(e->message), message);
+    }
+}
+
+const struct ls_raised_error *ls_apply_failure_error(size_t index)
+{
+    return index < error_count ? &errors[index] : NULL;
+}
+
+bool ls_apply_failure_is_seen(bool fragment)
+{
+    void *connection = ls_symbols.transaction_state != NULL ? ls_server_connection() : NULL;
+
+    if (fragment) {
+        return raised;
+    }
+    return connection != NULL && strcmp(ls_symbols.transaction_state(connection), "executing") == 0;
+}

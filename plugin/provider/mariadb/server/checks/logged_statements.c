@@ -1,0 +1,187 @@
+/* A statement is repeatable if it is ordinary DML on InnoDB tables, and neither its text nor a
+ * trigger, a default or a routine adds a value of its own. Its tables are among those that the
+ * transaction has locked. */
+#include "plugin/provider/mariadb/server/checks/logged_statements.h"
+
+#include "plugin/provider/mariadb/server/abi/symbols.h"
+#include "plugin/provider/mariadb/server/locks/table_locks.h"
+#include "plugin/provider/mariadb/server/schema/frm_file.h"
+#include "plugin/provider/mariadb/server/schema/table_traits.h"
+#include "plugin/provider/mariadb/server/session/session.h"
+#include "plugin/server/constants.h"
+#include "plugin/sql/misread.h"
+#include "plugin/sql/search.h"
+#include "plugin/sql/statement.h"
+
+#include "plugin/binlog/events.h"
+#include "wsrep/base/assert.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+struct review {
+    const struct ls_logged_transaction *t;
+    struct ls_table_name *locked; /* NULL: not yet listed */
+    size_t locked_count;
+    bool has_rows, has_dml, updates_join, drops_temporary;
+};
+
+static void add_locked(void *ctx, const char *db, const char *table)
+{
+    struct review *r = ctx;
+
+    r->locked = realloc(r->locked, (r->locked_count + 1) * sizeof(*r->locked));
+    LS_ASSERT(r->locked != NULL);
+    struct ls_table_name *n = &r->locked[r->locked_count++];
+    snprintf(n->db, sizeof(n->db), "%s", db);
+    snprintf(n->table, sizeof(n->table), "%s", table);
+}
+
+static bool names_temporary(void *session, const struct ls_sql_text *text, const char *default_db)
+{
+    char key[2 * LS_TABLE_NAME_SIZE];
+
+    for (struct ls_lexer s = ls_lexer_begin(text); s.size > 0 && ls_symbols.find_temporary != NULL;
+         ls_lexer_next(&s)) {
+        if (!ls_lexer_is_name(&s) || s.qualified || *s.at == '\'') {
+            continue;
+        }
+        struct ls_lexer ahead = s;
+        const struct ls_sql_name name = ls_lexer_take_name(&ahead);
+        if (name.db.size > 0) {
+            (void)ls_lexer_unquote(&name.db, key, LS_TABLE_NAME_SIZE);
+        } else {
+            snprintf(key, LS_TABLE_NAME_SIZE, "%s", default_db);
+        }
+        char *table = key + strlen(key) + 1;
+        (void)ls_lexer_unquote(&name.name, table, LS_TABLE_NAME_SIZE);
+        if (ls_symbols.find_temporary(session, key, (unsigned)(table + strlen(table) + 1 - key))) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* A table without a file is one of the SEQUENCE storage engine. */
+static const char *check_table(const struct review *r, const struct ls_table_name *n,
+                               const struct ls_logged_sql *sql, bool inserts_values)
+{
+    const struct ls_piece db = {n->db, strlen(n->db)}, table = {n->table, strlen(n->table)};
+    struct ls_table_traits traits;
+    struct ls_key_shape shape;
+    struct ls_frm frm;
+
+    if (strcmp(n->db, "mysql") == 0 && strcmp(n->table, "proc") == 0) {
+        return "a stored function";
+    }
+    const bool is_table = ls_table_traits_get_index(db, table, 0, &traits, &shape);
+    const bool is_written = is_table && r->t->has_written(r->t->ctx, traits.name);
+    if (is_written && ls_frm_has_file(n->db, n->table, "TRG")) {
+        return "a trigger";
+    }
+    if (!ls_words_may_name(sql, n->table)) {
+        return NULL;
+    }
+    if (!is_table) {
+        return ls_frm_has_file(n->db, n->table, "frm") ? "a view" : NULL;
+    }
+    if (!ls_table_has(&traits, LS_TRAIT_INNODB)) {
+        return "a table outside InnoDB";
+    }
+    if (is_written && (!ls_frm_read(n->db, n->table, 0, &frm) || frm.has_varying_default)) {
+        return "a default such as UUID()";
+    }
+    if (!inserts_values) {
+        r->t->depends_on(r->t->ctx, n->db, n->table);
+    }
+    return NULL;
+}
+
+/* Below REPEATABLE READ, InnoDB does not lock the rows that a statement has only read. */
+static const char *check_dml(struct review *r, const struct ls_sql_text *text, const char *db,
+                             const struct ls_sql_context *given)
+{
+    const struct ls_logged_sql sql = {text->at, text->len, db};
+    const bool inserts_values = ls_sql_inserts_values(text);
+    const char *hazard = ls_sql_find_unrepeatable(text, given);
+
+    r->has_dml = true;
+    r->updates_join |= ls_sql_updates_join(text);
+    if (hazard != NULL) {
+        return hazard;
+    }
+    if (names_temporary(r->t->session, text, db)) {
+        return "a temporary table";
+    }
+    if (!inserts_values && (ls_symbols.isolation == NULL ||
+                            ls_symbols.isolation(r->t->session) < LS_ISO_REPEATABLE_READ)) {
+        return "rows that READ COMMITTED does not lock";
+    }
+    if (r->locked == NULL) {
+        ls_table_locks_each_of(r->t->session, add_locked, r);
+    }
+    for (size_t i = 0; hazard == NULL && i < r->locked_count; i++) {
+        hazard = check_table(r, &r->locked[i], &sql, inserts_values);
+    }
+    return hazard;
+}
+
+/* The server logs a call of a function that writes as a SELECT. */
+static const char *check_query(struct review *r, const struct ls_binlog_event *e,
+                               const struct ls_query *q, struct ls_sql_context given)
+{
+    struct ls_query_session session;
+    char db[LS_TABLE_NAME_SIZE];
+
+    ls_events_session(e, &session);
+    const struct ls_sql_text text = {q->text, q->len, session.sql_mode};
+    const struct ls_statement st = ls_statement_parse(&text);
+
+    r->drops_temporary |= st.verb == LS_VERB_DROP && st.temporary;
+    if (ls_lexer_is(&st.at_verb, "SELECT")) {
+        return "a stored function";
+    }
+    if (!ls_lexer_is(&st.at_verb, "INSERT|REPLACE|UPDATE|DELETE|ANALYZE|WITH")) {
+        return NULL;
+    }
+    snprintf(db, sizeof(db), "%.*s", (int)q->db_len, q->db);
+    given.time = ls_session_shares_time();
+    return check_dml(r, &text, db, &given);
+}
+
+static void note_context(const struct ls_binlog_event *e, struct ls_sql_context *given)
+{
+    given->user_variables |= e->type == LS_EVENT_USER_VAR;
+    given->seeds |= e->type == LS_EVENT_RAND;
+    given->last_insert_id |= e->type == LS_EVENT_INTVAR && e->size > LS_EVENT_HEADER &&
+                             e->bytes[LS_EVENT_HEADER] == LS_LAST_INSERT_ID_EVENT;
+}
+
+const char *ls_logged_statements_find_hazard(const struct ls_logged_transaction *t)
+{
+    struct ls_reader events = ls_reader_init(t->events.data, t->events.len);
+    struct review r = {.t = t};
+    struct ls_sql_context given = {0};
+    const char *hazard = NULL;
+    struct ls_binlog_event e;
+    struct ls_query q;
+
+    while (hazard == NULL && t->session != NULL && ls_events_next(&events, &e)) {
+        note_context(&e, &given);
+        r.has_rows |= ls_event_has_rows(e.type);
+        if (e.type == LS_EVENT_EXECUTE_LOAD) {
+            hazard = "a file";
+        } else if (ls_events_query(&e, &q)) {
+            hazard = check_query(&r, &e, &q, given);
+            given = (struct ls_sql_context){0};
+            free(q.inflated);
+        }
+    }
+    free(r.locked);
+    if (hazard == NULL && r.has_dml && r.drops_temporary) {
+        return "a temporary table";
+    }
+    /* The server logs the rows of the join's other tables too, and they would change twice. */
+    return hazard == NULL && r.updates_join && r.has_rows ? "a join" : hazard;
+}

@@ -1,0 +1,237 @@
+/* Makes the server's checks of LOCK TABLES and DEFINER before a statement is ordered. The kind of
+ * statement comes from its text, and its tables from its certification keys. */
+#include "plugin/provider/mariadb/server/checks/refuse.h"
+
+#include "plugin/provider/mariadb/server/abi/server.h"
+#include "plugin/provider/mariadb/server/abi/structs.h"
+#include "plugin/provider/mariadb/server/abi/symbols.h"
+#include "plugin/provider/mariadb/server/applier/generated_table.h"
+#include "plugin/provider/mariadb/server/checks/temporary.h"
+#include "plugin/provider/mariadb/server/session/session.h"
+#include "plugin/server/constants.h"
+#include "plugin/sql/statement.h"
+
+#include "wsrep/base/logger.h"
+
+#include <stdint.h>
+#include <stdio.h>
+#include <string.h>
+#include <strings.h>
+
+#define REASON_SIZE 512
+
+/* How the session has locked a table. */
+enum lock {
+    UNKNOWN = 1 << 0, /* it cannot be read from this server */
+    UNLOCKED = 1 << 1,
+    READ = 1 << 2,
+    WRITE_ALIAS = 1 << 3, /* under another name only */
+    WRITE_TWICE = 1 << 4, /* under its name and another one; either of them may be READ */
+    WRITE = 1 << 5,
+};
+
+/* The alias is the one String in a TABLE, and is recognised by its character set. */
+static bool find_alias(const struct ls_server_table *table, struct ls_server_string *alias)
+{
+    for (size_t i = 0; i < LS_TABLE_ALIAS_WITHIN; i++) {
+        memcpy(alias, (const char *)table + i * sizeof(void *), sizeof(*alias));
+        if (alias->charset == *ls_symbols.alias_charset) {
+            return alias->bytes != NULL;
+        }
+    }
+    return false;
+}
+
+static enum lock lock_of(const struct ls_table_name *n)
+{
+    const struct ls_symbols *s = &ls_symbols;
+    size_t instances = 0;
+    bool by_name = false;
+    int error = 0;
+
+    if (s->find_write_locked == NULL || s->find_locked == NULL || s->alias_charset == NULL) {
+        return UNKNOWN;
+    }
+    struct ls_server_table *t =
+        s->find_write_locked(ls_server_connection(), n->db, n->table, &error);
+    if (t == NULL) {
+        return error == LS_ER_TABLE_NOT_LOCKED_FOR_WRITE ? READ : UNLOCKED;
+    }
+    for (; t != NULL; t = s->find_locked(t->next, n->db, n->table)) {
+        struct ls_server_string alias;
+        if (!find_alias(t, &alias)) {
+            return UNKNOWN;
+        }
+        by_name = by_name || (alias.length == strlen(n->table) &&
+                              strncasecmp(alias.bytes, n->table, alias.length) == 0);
+        instances++;
+    }
+    if (!by_name) {
+        return WRITE_ALIAS;
+    }
+    return instances == 1 ? WRITE : WRITE_TWICE;
+}
+
+bool ls_refuse_name_of(const wsrep_key_t *key, struct ls_table_name *out)
+{
+    char *names[] = {out->db, out->table};
+
+    out->db[0] = out->table[0] = '\0';
+    for (size_t i = 0; i < key->key_parts_num && i < 2; i++) {
+        const wsrep_buf_t *part = &key->key_parts[i];
+        if (part->len > 0) {
+            snprintf(names[i], LS_TABLE_NAME_SIZE, "%.*s", (int)part->len, (const char *)part->ptr);
+        }
+    }
+    return out->db[0] != '\0' && out->table[0] != '\0';
+}
+
+/* enough: a set of enum lock. */
+static bool lacks_lock(const struct ls_table_name *n, unsigned enough, char reason[REASON_SIZE])
+{
+    if ((lock_of(n) & enough) != 0) {
+        return false;
+    }
+    snprintf(reason, REASON_SIZE,
+             "Under LOCK TABLES this statement needs table '%s.%s' locked WRITE, without an alias. "
+             "Lock it so, or UNLOCK TABLES first",
+             n->db, n->table);
+    return true;
+}
+
+/* Checks the first `tables` tables among the keys. */
+static bool lacks_locks(const wsrep_key_t *keys, size_t count, size_t tables, unsigned enough,
+                        char reason[REASON_SIZE])
+{
+    struct ls_table_name n;
+
+    for (size_t i = 0; i < count && tables > 0; i++) {
+        if (ls_refuse_name_of(&keys[i], &n)) {
+            if (lacks_lock(&n, enough, reason)) {
+                return true;
+            }
+            tables--;
+        }
+    }
+    return false;
+}
+
+static bool conflicts_with_locks(const struct ls_server_text *text, const wsrep_key_t *keys,
+                                 size_t count, char reason[REASON_SIZE])
+{
+    /* If the locks cannot be read, the statements of a dump must still pass. */
+    const unsigned by_name = WRITE | WRITE_TWICE | UNKNOWN;
+    const size_t new_name = count > 1 ? 1 : 0; /* ALTER TABLE's first key, in case it renames */
+    const size_t opened = ls_statement_opens_others(text->str, text->length) ? count : 1;
+
+    switch (ls_statement_locks(text->str, text->length)) {
+    case LS_LOCKS_ANY:
+        return false;
+    case LS_LOCKS_CREATED_BY_NAME:
+        return lacks_locks(keys, count, opened, WRITE, reason);
+    case LS_LOCKS_ALTERED_BY_NAME:
+        return lacks_locks(keys + new_name, count - new_name, opened, by_name, reason);
+    case LS_LOCKS_FIRST_BY_NAME:
+        return lacks_locks(keys, count, 1, by_name, reason);
+    case LS_LOCKS_FIRST:
+        return lacks_locks(keys, count, 1, by_name | WRITE_ALIAS, reason);
+    case LS_LOCKS_NONE_FOR_READ:
+        return lacks_locks(keys, count, count, ~(unsigned)READ, reason);
+    case LS_LOCKS_SERVERS:
+        return lacks_lock(&(struct ls_table_name){"mysql", "servers"}, WRITE, reason);
+    case LS_LOCKS_PLUGINS:
+        return lacks_lock(&(struct ls_table_name){"mysql", "plugin"}, WRITE, reason);
+    case LS_LOCKS_FORBIDDEN:
+        break;
+    }
+    snprintf(reason, REASON_SIZE,
+             "This statement is not possible under LOCK TABLES: UNLOCK TABLES first");
+    return true;
+}
+
+bool ls_refuse_statement(const wsrep_key_t *keys, size_t count, wsrep_buf_t events, bool held)
+{
+    const struct ls_server_text *text = ls_session_text();
+    char reason[REASON_SIZE];
+
+    if (text == NULL) {
+        return false;
+    }
+    if (!held && ls_server_holds_table_locks() && conflicts_with_locks(text, keys, count, reason)) {
+        return ls_server_fail_statement(reason);
+    }
+    if (ls_temporary_use_of(keys, count) == LS_TEMPORARY_MIXED) {
+        return ls_server_fail_statement(
+            "The other nodes lack this statement's temporary table, so no node has changed. Give "
+            "that table a statement of its own, or use an ordinary table");
+    }
+    if (ls_temporary_is_sent_in_part(events.ptr, events.len)) {
+        return ls_server_fail_statement(
+            "In this sql_mode the other nodes would get only a part of the temporary table's "
+            "definition, so no node has changed. Put SET STATEMENT sql_mode='' FOR before this "
+            "statement");
+    }
+    const char *misread =
+        ls_session_creates_table()
+            ? ls_generated_table_check_model((struct ls_piece){events.ptr, events.len})
+            : NULL;
+    if (misread != NULL) {
+        return ls_server_fail_statement(misread);
+    }
+    if (ls_server_autocommit_is_off() && ls_statement_exchanges(text->str, text->length)) {
+        return ls_server_fail_statement(
+            "EXCHANGE PARTITION would wait for its own lock: SET autocommit=1 first");
+    }
+    /* The server's check sets the client's error. */
+    if (ls_symbols.refuses_definer == NULL ||
+        !ls_statement_names_definer(text->str, text->length) ||
+        !ls_symbols.refuses_definer(ls_server_connection())) {
+        return false;
+    }
+    ls_warn("An account without the SET USER privilege tried to create a view or a trigger for "
+            "another definer: refused on all nodes. The client gets error 1205 (1227 in SHOW "
+            "WARNINGS). Grant SET USER, or omit the DEFINER clause");
+    return true;
+}
+
+bool ls_refuse_exchanges(void)
+{
+    const struct ls_server_text *text = ls_session_text();
+
+    return text == NULL || ls_statement_exchanges(text->str, text->length);
+}
+
+bool ls_refuse_names_sequence(void)
+{
+    const struct ls_server_text *text = ls_session_text();
+
+    return text == NULL || ls_statement_names_sequence(text->str, text->length);
+}
+
+bool ls_refuse_checks_other_table(void)
+{
+    const struct ls_server_text *text = ls_session_text();
+
+    return text == NULL || ls_statement_checks_other_table(text->str, text->length);
+}
+
+bool ls_refuse_may_be_like(void)
+{
+    const struct ls_server_text *text = ls_session_text();
+
+    return text == NULL || ls_statement_may_be_like(text->str, text->length);
+}
+
+bool ls_refuse_reads_definitions(void)
+{
+    const struct ls_server_text *text = ls_session_text();
+
+    return text == NULL || ls_statement_reads_definitions(text->str, text->length);
+}
+
+bool ls_refuse_creates_child(void)
+{
+    const struct ls_server_text *text = ls_session_creates_table() ? ls_session_text() : NULL;
+
+    return text != NULL && ls_statement_names_parent(text->str, text->length);
+}

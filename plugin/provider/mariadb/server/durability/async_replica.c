@@ -1,0 +1,337 @@
+/* Uses SQL where that can do the job. SET GLOBAL gtid_slave_pos cannot: it empties the table
+ * first, and fails while any connection runs. */
+#include "plugin/provider/mariadb/server/durability/async_replica.h"
+
+#include "plugin/provider/mariadb/server/abi/server.h"
+#include "plugin/provider/mariadb/server/session/session.h"
+#include "plugin/provider/mariadb/server/session/statement_session.h"
+#include "plugin/provider/mariadb/server/sql/local_sql.h"
+#include "plugin/server/constants.h"
+#include "plugin/sql/head.h"
+
+#include "wsrep/base/assert.h"
+#include "wsrep/base/logger.h"
+#include "wsrep/base/text.h"
+#include "wsrep/os/thread.h"
+
+#include <errno.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/prctl.h>
+
+#define TABLE "mysql.gtid_slave_pos"
+#define QUERY_SIZE 256
+
+/* The columns of SHOW ALL SLAVES STATUS that are in the same place in all series. */
+enum { NAME = 0, HOST = 3, SQL_RUNNING = 13 };
+
+/* The server repeats no transaction that has failed in the provider. */
+bool ls_async_replica_await_earlier(void)
+{
+    if (ls_symbols.await_prior_commit == NULL || ls_server_has_binlog() ||
+        !ls_statement_session_follows_primary() ||
+        !ls_symbols.await_prior_commit(ls_server_connection())) {
+        return true;
+    }
+    ls_warn("A parallel worker of the asynchronous replica is rolled back for an earlier "
+            "transaction, and replication stops. Nothing is lost. If the two had a conflict, turn "
+            "log_bin on, or run: STOP ALL SLAVES; SET GLOBAL slave_parallel_threads = 0; START ALL "
+            "SLAVES");
+    return false;
+}
+
+/* A transaction of the source goes on after a CREATE TABLE only with the rows of its SELECT. If
+ * there are none, the server has replicated the statement already, and the thread has priority. */
+static bool has_created_for_rows(void *connection)
+{
+    const struct ls_symbols *s = &ls_symbols;
+
+    return ls_symbols_cover(LS_FOR_REPLACE) && s->test_options != NULL &&
+           s->replicates(connection) && s->test_options(connection, LS_OPTION_GTID_BEGIN) != 0 &&
+           s->has_priority(connection, 0) == 0;
+}
+
+bool ls_async_replica_refuses_definition(void)
+{
+    if (!ls_statement_session_is_worker() || !has_created_for_rows(ls_server_connection())) {
+        return false;
+    }
+    const struct ls_server_text *text = ls_session_text();
+    return text != NULL && !ls_statement_of(text->str, text->length).temporary &&
+           ls_server_fail_statement("A parallel worker could apply the rows of this CREATE TABLE "
+                                    "... SELECT twice. Nothing is lost. Run: STOP ALL SLAVES; SET "
+                                    "GLOBAL slave_parallel_threads = 0; START ALL SLAVES");
+}
+
+bool ls_async_replica_add_definition(void)
+{
+    void *connection = ls_server_connection();
+
+    if (ls_symbols.log_query == NULL || ls_server_has_binlog() ||
+        !ls_statement_session_follows_primary() || !has_created_for_rows(connection)) {
+        return true;
+    }
+    const struct ls_server_text *text = ls_session_text();
+    return text == NULL || ls_statement_of(text->str, text->length).temporary ||
+           ls_symbols.log_query(connection, LS_STMT_QUERY_TYPE, text->str, text->length, true,
+                                false, false, 0) <= 0;
+}
+
+bool ls_async_replica_known(void)
+{
+    const struct ls_symbols *s = &ls_symbols;
+
+    return s->skips_replica_start != NULL && s->replica_state != NULL &&
+           s->read_replica_state != NULL && s->add_replica_gtids != NULL &&
+           s->replica_gtid != NULL && s->started != NULL && s->find_variable != NULL &&
+           s->variable_value != NULL && s->test_options != NULL && ls_own_session_known();
+}
+
+bool ls_async_replica_server_has_started(void)
+{
+    return *ls_symbols.started != 0;
+}
+
+bool ls_async_replica_hold(void)
+{
+    if (ls_async_replica_server_has_started() || *ls_symbols.skips_replica_start != 0) {
+        return false;
+    }
+    *ls_symbols.skips_replica_start = 1;
+    return true;
+}
+
+void ls_async_replica_unhold(void)
+{
+    *ls_symbols.skips_replica_start = 0;
+}
+
+static bool read_variable(const char *name, void *out, size_t size)
+{
+    static const struct ls_server_text no_base = {"", 0};
+    const void *variable = ls_symbols.find_variable(name, strlen(name));
+
+    if (variable != NULL) {
+        memcpy(out,
+               ls_symbols.variable_value(variable, ls_server_connection(), LS_SHOW_OPT_SESSION,
+                                         &no_base),
+               size);
+    }
+    return variable != NULL;
+}
+
+bool ls_async_replica_ending_gtid(struct ls_server_gtid *out)
+{
+    unsigned long server = 0;
+
+    if (!ls_statement_session_follows_primary() ||
+        ls_symbols.test_options(ls_server_connection(), LS_OPTION_GTID_BEGIN) != 0 ||
+        !read_variable("gtid_domain_id", &out->domain, sizeof(out->domain)) ||
+        !read_variable("server_id", &server, sizeof(server)) ||
+        !read_variable("gtid_seq_no", &out->number, sizeof(out->number))) {
+        return false;
+    }
+    out->server = (unsigned)server;
+    return out->number != 0;
+}
+
+struct ls_server_gtid ls_async_replica_position(unsigned domain)
+{
+    struct ls_server_gtid gtid;
+
+    return ls_symbols.replica_gtid(*ls_symbols.replica_state, domain, &gtid)
+               ? gtid
+               : (struct ls_server_gtid){.domain = domain};
+}
+
+struct job {
+    bool (*run)(struct ls_own_session *s, const struct job *job);
+    struct ls_server_gtid gtid;
+    enum ls_position_write how;
+    const char *name;
+    unsigned *error;
+    bool is_done;
+};
+
+/* The wait is limited because a global read lock waits for the applier that has asked. */
+static void *run_job(void *arg)
+{
+    static const char limits[] = "SET lock_wait_timeout = 5, innodb_lock_wait_timeout = 5";
+    struct job *job = arg;
+    struct ls_own_session s;
+
+    job->is_done = ls_own_session_open(&s) && ls_own_session_query(&s, limits, NULL, NULL) == 0 &&
+                   job->run(&s, job);
+    ls_own_session_close(&s);
+    return NULL;
+}
+
+static bool run_in_own_session(struct job job)
+{
+    ls_thread thread;
+
+    if (ls_thread_start(&thread, "ls-source-sql", run_job, &job)) {
+        ls_thread_join(thread);
+    }
+    return job.is_done;
+}
+
+static bool load(struct ls_own_session *s, const struct job *job)
+{
+    return ls_symbols.read_replica_state(s->connection) == 0;
+}
+
+void ls_async_replica_load_position(void)
+{
+    (void)run_in_own_session((struct job){.run = load});
+}
+
+static bool add_gtid(void *connection, struct ls_server_gtid gtid)
+{
+    char text[QUERY_SIZE];
+    const int len =
+        snprintf(text, sizeof(text), "%u-%u-%llu", gtid.domain, gtid.server, gtid.number);
+
+    return ls_symbols.add_replica_gtids(*ls_symbols.replica_state, connection, text, (size_t)len,
+                                        false, false) == 0;
+}
+
+static bool advance(struct ls_own_session *s, const struct job *job)
+{
+    return load(s, job) && add_gtid(s->connection, job->gtid);
+}
+
+static void note_number(void *number, const struct ls_own_row *row)
+{
+    *(unsigned long long *)number = row->values[0] != NULL ? strtoull(row->values[0], NULL, 10) : 0;
+}
+
+/* The row with the highest sub_id counts. Parallel workers have got theirs for later transactions
+ * already, so this takes none from the server. A plain read waits for none of their rows. */
+static bool write_row(struct ls_own_session *s, const struct job *job)
+{
+    char query[QUERY_SIZE];
+    unsigned long long newest = 0;
+
+    snprintf(query, sizeof(query), "SELECT MAX(sub_id) FROM " TABLE " WHERE domain_id = %u",
+             job->gtid.domain);
+    if (ls_own_session_query(s, query, note_number, &newest) != 0) {
+        return false;
+    }
+    snprintf(query, sizeof(query),
+             "INSERT INTO " TABLE " VALUES (%u, %llu, %u, %llu) ON DUPLICATE KEY UPDATE"
+             " server_id = VALUES(server_id), seq_no = VALUES(seq_no)",
+             job->gtid.domain, newest + (job->how == LS_POSITION_ADD_ROW), job->gtid.server,
+             job->gtid.number);
+    return ls_own_session_query(s, query, NULL, NULL) == 0;
+}
+
+/* An own session has its privileges only in a query, so read_only would stop it. It does not stop
+ * the calling applier. */
+bool ls_async_replica_write_position(struct ls_server_gtid gtid, enum ls_position_write how)
+{
+    if (how == LS_POSITION_ADVANCE && ls_server_is_read_only() && ls_server_connection() != NULL) {
+        return run_in_own_session((struct job){.run = load}) &&
+               add_gtid(ls_server_connection(), gtid);
+    }
+    return run_in_own_session((struct job){
+        .run = how == LS_POSITION_ADVANCE ? advance : write_row, .gtid = gtid, .how = how});
+}
+
+struct list {
+    struct ls_source_connection *at;
+    size_t count;
+};
+
+static bool column_is(const struct ls_own_row *row, size_t i, const char *text)
+{
+    return i < row->count && strcmp(row->values[i] != NULL ? row->values[i] : "", text) == 0;
+}
+
+/* The place of Using_Gtid depends on the release, and the service does not name columns. */
+static void note_connection(void *ctx, const struct ls_own_row *row)
+{
+    struct list *l = ctx;
+
+    if (row->count <= SQL_RUNNING || column_is(row, HOST, "")) {
+        return;
+    }
+    struct ls_source_connection c = {.applies = column_is(row, SQL_RUNNING, "Yes")};
+    ls_text_copy(c.name, sizeof(c.name), row->values[NAME] != NULL ? row->values[NAME] : "");
+    for (size_t i = SQL_RUNNING; i < row->count; i++) {
+        c.uses_gtid |= column_is(row, i, "Slave_Pos") || column_is(row, i, "Current_Pos");
+    }
+    l->at = realloc(l->at, (l->count + 1) * sizeof(*l->at));
+    LS_ASSERT(l->at != NULL);
+    l->at[l->count++] = c;
+}
+
+unsigned ls_async_replica_list(struct ls_source_connection **out, size_t *count)
+{
+    struct list l = {0};
+    const unsigned error =
+        ls_local_sql_ask("SHOW ALL SLAVES STATUS", LS_HURRIED, note_connection, &l);
+
+    *out = l.at;
+    *count = l.count;
+    return error;
+}
+
+static bool start(struct ls_own_session *s, const struct job *job)
+{
+    char query[QUERY_SIZE + 2 * LS_SOURCE_NAME_SIZE];
+    char *end = stpcpy(query, "SET default_master_connection = _utf8mb4 X'");
+
+    for (const char *c = job->name; *c != '\0'; c++) {
+        end += snprintf(end, sizeof("ff"), "%02x", (unsigned char)*c);
+    }
+    (void)stpcpy(end, "'");
+    (void)prctl(PR_SET_NAME, program_invocation_short_name); /* the new threads inherit it */
+    *job->error = ls_own_session_query(s, query, NULL, NULL);
+    if (*job->error == 0) {
+        *job->error = ls_own_session_query(s, "START SLAVE", NULL, NULL);
+    }
+    return true;
+}
+
+unsigned ls_async_replica_start(const struct ls_source_connection *c)
+{
+    unsigned error = LS_ER_UNKNOWN_ERROR;
+
+    (void)run_in_own_session((struct job){.run = start, .name = c->name, .error = &error});
+    return error;
+}
+
+struct walk {
+    void (*fn)(void *ctx, struct ls_server_gtid gtid);
+    void *ctx;
+};
+
+static void note_domain(void *ctx, const struct ls_own_row *row)
+{
+    const struct walk *w = ctx;
+    unsigned long long domain = 0;
+
+    note_number(&domain, row);
+    w->fn(w->ctx, ls_async_replica_position((unsigned)domain));
+}
+
+unsigned ls_async_replica_each_position(void (*fn)(void *ctx, struct ls_server_gtid gtid),
+                                        void *ctx)
+{
+    return ls_local_sql_ask("SELECT DISTINCT domain_id FROM " TABLE, LS_HURRIED, note_domain,
+                            &(struct walk){fn, ctx});
+}
+
+unsigned ls_async_replica_position_is_atomic(bool *out)
+{
+    unsigned long long is_innodb = 0;
+    const unsigned error = ls_local_sql_ask(
+        "SELECT MIN(ENGINE <=> 'InnoDB') FROM information_schema.TABLES"
+        " WHERE TABLE_SCHEMA = 'mysql' AND TABLE_NAME LIKE 'gtid|_slave|_pos%' ESCAPE '|'",
+        LS_HURRIED, note_number, &is_innodb);
+
+    *out = is_innodb != 0;
+    return error;
+}

@@ -1,0 +1,100 @@
+/* See unsynced_commit.h. The function is not exported, so it is called only in the series whose
+ * layout is known, and only if its neighbours are as expected. */
+#include "plugin/provider/mariadb/server/durability/unsynced_commit.h"
+
+#include "plugin/provider/mariadb/server/abi/series.h"
+#include "plugin/provider/mariadb/server/abi/server.h"
+#include "plugin/provider/mariadb/server/abi/symbols.h"
+#include "plugin/server/constants.h"
+
+#include <stdatomic.h>
+#include <string.h>
+
+#define OPTIONS_OF_TRANSACTION (LS_OPTION_NOT_AUTOCOMMIT | LS_OPTION_BEGIN)
+
+static ls_storage_call *commit_ordered;
+static atomic_bool knows_layout;
+static _Thread_local void *asked; /* a connection */
+static ls_omits_prepares *_Atomic omits_prepares;
+static void *omits_prepares_ctx;
+static _Thread_local bool unprepared;
+
+void ls_unsynced_commit_find(ls_storage_call *const *innodb)
+{
+    const struct ls_engine_slots *at = &ls_series()->slots;
+
+    for (size_t i = at->commit; i <= at->prepare_ordered + 1; i++) {
+        if ((innodb[i] == NULL) != (i == at->prepare_ordered)) {
+            return;
+        }
+    }
+    commit_ordered = innodb[at->commit_ordered];
+    atomic_store(&knows_layout, true);
+}
+
+bool ls_unsynced_commit_knows_layout(void)
+{
+    return atomic_load(&knows_layout);
+}
+
+/* The server also commits and prepares each statement inside a transaction. */
+static bool ends_transaction(void *connection, uintptr_t b, uintptr_t c, const char *state)
+{
+    const struct ls_symbols *s = &ls_symbols;
+    bool all = (uint8_t)(ls_series()->has_participants ? b : c) != 0;
+
+    return (all || s->test_options(connection, OPTIONS_OF_TRANSACTION) == 0) &&
+           strcmp(s->transaction_state(connection), state) == 0;
+}
+
+void ls_unsynced_commit_before(uintptr_t a, uintptr_t b, uintptr_t c)
+{
+    if (asked != NULL && asked == ls_server_connection() &&
+        ends_transaction(asked, b, c, "committing")) {
+        asked = NULL;
+        (void)commit_ordered(a, b, c);
+    }
+}
+
+/* A transaction is "preparing" only once it is certified. InnoDB commits an active transaction as
+ * it does a prepared one, and every recovery rolls it back. */
+bool ls_unsynced_commit_omits_prepare(uintptr_t a, uintptr_t b, uintptr_t c)
+{
+    const struct ls_symbols *s = &ls_symbols;
+    ls_omits_prepares *omits = atomic_load(&omits_prepares);
+    void *connection =
+        omits != NULL && s->transaction_state != NULL ? ls_server_connection() : NULL;
+
+    unprepared = connection != NULL &&
+                 (uintptr_t)connection == (ls_series()->has_participants ? a : b) &&
+                 ends_transaction(connection, b, c, "preparing") && omits(omits_prepares_ctx);
+    return unprepared;
+}
+
+void ls_unsynced_commit_watch_prepares(ls_omits_prepares *omits, void *ctx)
+{
+    omits_prepares_ctx = ctx;
+    atomic_store(&omits_prepares, omits);
+}
+
+bool ls_unsynced_commit_take_unprepared(void)
+{
+    const bool was_omitted = unprepared;
+
+    unprepared = false;
+    return was_omitted;
+}
+
+/* Without the sync, InnoDB's timer must follow within a second. */
+bool ls_unsynced_commit_is_possible(const struct ls_innodb *innodb)
+{
+    return innodb->flush_at_commit != NULL && *innodb->flush_at_commit == 1 &&
+           atomic_load(&knows_layout) && ls_innodb_flush_timeout(innodb) <= 1 &&
+           ls_symbols.flush_logs != NULL && ls_symbols.transaction_state != NULL &&
+           ls_server_replicates_all_rows();
+}
+
+void ls_unsynced_commit_ask(bool on)
+{
+    asked = on ? ls_server_connection() : NULL;
+}

@@ -1,0 +1,100 @@
+/* Takes and reads locks in the server's BACKUP namespace. */
+#include "plugin/provider/mariadb/server/locks/backup_lock.h"
+
+#include "plugin/provider/mariadb/server/abi/structs.h"
+#include "plugin/provider/mariadb/server/abi/symbols.h"
+#include "plugin/server/constants.h"
+
+#include <string.h>
+
+bool ls_backup_lock_is_needed(void)
+{
+    const struct ls_symbols *s = &ls_symbols;
+
+    if (s->current == NULL || s->lock_context == NULL || s->init_request == NULL ||
+        s->try_lock == NULL || s->find_lock == NULL || s->release_lock == NULL ||
+        s->each_lock == NULL || s->lock_name == NULL || s->sst_method == NULL) {
+        return false;
+    }
+    const char *method = *s->sst_method;
+    return method != NULL && strcmp(method, "mariabackup") == 0 && s->current() != NULL;
+}
+
+static int note_blocker(void *lock, void *found, bool granted)
+{
+    const char *name = ls_symbols.lock_name(lock)->str;
+
+    if (granted &&
+        (strcmp(name, "MDL_BACKUP_WAIT_DDL") == 0 || strcmp(name, "MDL_BACKUP_WAIT_COMMIT") == 0)) {
+        *(bool *)found = true;
+    }
+    return 0;
+}
+
+bool ls_backup_lock_blocks_ddl(void)
+{
+    bool found = false;
+
+    /* Locks that cannot be read are not taken for absent. */
+    return ls_symbols.each_lock(note_blocker, &found) != 0 || found;
+}
+
+static void *describe(struct ls_server_request *r, int type)
+{
+    memset(r, 0, sizeof(*r));
+    ls_symbols.init_request(r, LS_MDL_KEY_BACKUP, "", "", type, LS_MDL_EXPLICIT, __FILE__,
+                            __LINE__);
+    return r;
+}
+
+/* The newest such lock that outlives the connection's statement and transaction. */
+static void *find(void *context)
+{
+    struct ls_server_request r;
+    int duration = 0;
+    void *lock = ls_symbols.find_lock(context, describe(&r, LS_MDL_BACKUP_DDL), &duration);
+
+    return duration == LS_MDL_EXPLICIT ? lock : NULL;
+}
+
+static bool holds(int type)
+{
+    const struct ls_symbols *s = &ls_symbols;
+    struct ls_server_request r;
+    int duration = 0;
+
+    return s->current != NULL && s->lock_context != NULL && s->init_request != NULL &&
+           s->find_lock != NULL && s->current() != NULL &&
+           s->find_lock(s->lock_context(s->current()), describe(&r, type), &duration) != NULL;
+}
+
+bool ls_backup_lock_is_held(void)
+{
+    return holds(LS_MDL_BACKUP_DDL);
+}
+
+bool ls_backup_lock_blocks_commits(void)
+{
+    return holds(LS_MDL_BACKUP_FTWRL2) || holds(LS_MDL_BACKUP_WAIT_COMMIT);
+}
+
+void *ls_backup_lock_try(void)
+{
+    void *context = ls_symbols.lock_context(ls_symbols.current());
+    void *before = find(context);
+    struct ls_server_request r;
+
+    ls_symbols.try_lock(context, describe(&r, LS_MDL_BACKUP_DDL));
+    void *after = find(context);
+    return after != before ? after : NULL;
+}
+
+/* A statement that ends LOCK TABLES makes the lock the transaction's, which releases it. */
+void ls_backup_lock_release(void *lock)
+{
+    void *context = ls_symbols.lock_context(ls_symbols.current());
+
+    if (find(context) == lock) {
+        ls_symbols.release_lock(context, lock);
+    }
+}

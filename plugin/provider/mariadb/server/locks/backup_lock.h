@@ -1,0 +1,24 @@
+/* The metadata lock with which BACKUP STAGE BLOCK_DDL keeps DDL out of a backup. */
+#ifndef LS_PROVIDER_MARIADB_SERVER_LOCKS_BACKUP_LOCK_H
+#define LS_PROVIDER_MARIADB_SERVER_LOCKS_BACKUP_LOCK_H
+
+#include <stdbool.h>
+
+/* Whether the server, as a donor, leaves the provider running during BACKUP STAGE. It does with
+ * wsrep_sst_method=mariabackup. False also if it lacks a symbol for the calls below. */
+bool ls_backup_lock_is_needed(void);
+/* Whether a backup has reached BLOCK_DDL or BLOCK_COMMIT. */
+bool ls_backup_lock_blocks_ddl(void);
+/* Whether this thread's connection has a lock that BLOCK_DDL waits for. False also if the server
+ * lacks a symbol. */
+bool ls_backup_lock_is_held(void);
+/* Whether this thread's connection has a global read lock, or the lock of BLOCK_COMMIT. False also
+ * if the server lacks a symbol. */
+bool ls_backup_lock_blocks_commits(void);
+/* Takes the lock that keeps a backup from reaching BLOCK_DDL, for this thread's connection and
+ * without waiting. A client gets it only if no backup and no global read lock is in the way. An
+ * applier always gets it. NULL: not granted. */
+void *ls_backup_lock_try(void);
+void ls_backup_lock_release(void *lock);
+
+#endif

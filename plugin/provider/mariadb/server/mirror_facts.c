@@ -1,4 +1,0 @@
-/* See mirror_facts.h. */
-#include "plugin/provider/mariadb/server/mirror_facts.h"
-
-struct ls_mirror_facts ls_mirror_facts;

@@ -1,0 +1,110 @@
+/* Hashes the .frm and .TRG files that a note names. */
+#include "plugin/provider/mariadb/server/schema/definitions.h"
+
+#include "plugin/provider/mariadb/formats/frm.h"
+#include "plugin/provider/mariadb/server/schema/file_names.h"
+
+#include "wsrep/base/hash.h"
+#include "wsrep/os/file.h"
+#include "wsrep/os/tree.h"
+
+#include <limits.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define FILE_NAME_SIZE 1024
+#define FILE_MAX ((size_t)64 << 20)
+
+/* The server stores a default as it prints it. */
+static bool mentions_sequence(const char *bytes, size_t size)
+{
+    static const char *const calls[] = {"nextval(", "lastval(", "setval("};
+
+    for (size_t i = 0; i < sizeof(calls) / sizeof(calls[0]); i++) {
+        if (memmem(bytes, size, calls[i], strlen(calls[i])) != NULL) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool path_of(const char *data_dir, const char *schema, const char *table,
+                    const char *extension, char path[PATH_MAX])
+{
+    char folder[FILE_NAME_SIZE], file[FILE_NAME_SIZE];
+
+    return ls_file_name_encode(schema, folder, sizeof(folder)) &&
+           ls_file_name_encode(table, file, sizeof(file)) &&
+           snprintf(path, PATH_MAX, "%s/%s/%s%s", data_dir, folder, file, extension) < PATH_MAX;
+}
+
+int64_t ls_definitions_file_size(const char *data_dir, const char *schema, const char *table,
+                                 const char *extension)
+{
+    char path[PATH_MAX];
+
+    return path_of(data_dir, schema, table, extension, path) ? ls_tree_file_size(path) : -1;
+}
+
+/* Adds the file to *hash. Returns whether it exists. */
+static bool add_file(const char *data_dir, const char *schema, const char *table,
+                     const char *extension, uint64_t *hash, struct ls_definitions *out)
+{
+    char path[PATH_MAX];
+    char *bytes = NULL;
+    size_t size = 0;
+    enum ls_rc rc = LS_E_INVAL;
+
+    if (path_of(data_dir, schema, table, extension, path)) {
+        rc = ls_file_read_small(path, FILE_MAX, &bytes, &size, NULL);
+    }
+    out->known = out->known && (rc == LS_OK || rc == LS_E_NOTFOUND);
+    *hash = rc == LS_OK ? ls_hash64_seeded(bytes, size, *hash) : ls_hash64_seeded("", 1, *hash);
+    if (rc == LS_OK) {
+        out->any_exists = true;
+        out->uses_sequences = out->uses_sequences || mentions_sequence(bytes, size);
+        out->has_own_rows = out->has_own_rows || ls_frm_is_of_other_engine(bytes, size);
+        free(bytes);
+    }
+    return rc == LS_OK;
+}
+
+struct reading {
+    const char *data_dir;
+    const char *schema, *table; /* the first; NULL before that */
+    struct ls_definitions *out;
+};
+
+static void add_table(void *ctx, const char *schema, const char *table)
+{
+    struct reading *r = ctx;
+    struct ls_definitions *out = r->out;
+
+    if (!out->known) {
+        return;
+    }
+    if (r->table == NULL) {
+        r->schema = schema;
+        r->table = table;
+        out->first_exists = add_file(r->data_dir, schema, table, ".frm", &out->first, out);
+        add_file(r->data_dir, schema, table, ".TRG", &out->first, out);
+    } else if (strcmp(schema, r->schema) != 0 || strcmp(table, r->table) != 0) {
+        out->lacks_other |= !add_file(r->data_dir, schema, table, ".frm", &out->others, out);
+        add_file(r->data_dir, schema, table, ".TRG", &out->others, out);
+    }
+}
+
+void ls_definitions_read(const char *data_dir, const void *note, size_t size,
+                         struct ls_definitions *out)
+{
+    *out = (struct ls_definitions){.known = true};
+    if (!ls_note_each(note, size, add_table, &(struct reading){.data_dir = data_dir, .out = out})) {
+        out->known = false;
+    }
+}
+
+uint64_t ls_definitions_fingerprint(const struct ls_definitions *d)
+{
+    return d->known ? ls_hash64_seeded(&d->first, sizeof(d->first), d->others) | 1 : 0;
+}

@@ -1,0 +1,145 @@
+/* See frm_file.h. */
+#include "plugin/provider/mariadb/server/schema/frm_file.h"
+
+#include "plugin/provider/mariadb/server/abi/symbols.h"
+#include "plugin/provider/mariadb/server/schema/file_names.h"
+#include "plugin/server/constants.h"
+
+#include "wsrep/os/file.h"
+
+#include <limits.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define FILE_MAX ((size_t)1 << 20)
+
+bool ls_frm_path(const char *schema, const char *table, char out[LS_FRM_PATH_SIZE])
+{
+    char folder[LS_FRM_PATH_SIZE / 2], file[LS_FRM_PATH_SIZE / 2];
+
+    return ls_file_name_encode(schema, folder, sizeof(folder)) &&
+           ls_file_name_encode(table, file, sizeof(file)) &&
+           snprintf(out, LS_FRM_PATH_SIZE, "%s/%s", folder, file) < LS_FRM_PATH_SIZE;
+}
+
+static bool decode_name(const char *file, size_t len, char out[LS_IDENTIFIER_SIZE])
+{
+    const void *from = ls_symbols.charset(LS_COLLATION_FILENAME, 0);
+    const void *to = ls_symbols.charset(LS_COLLATION_UTF8MB3, 0);
+    unsigned errors = 0;
+
+    if (from == NULL || to == NULL) {
+        return false;
+    }
+    out[ls_symbols.convert(out, LS_IDENTIFIER_SIZE - 1, to, file, (unsigned)len, from, &errors)] =
+        '\0';
+    return errors == 0;
+}
+
+bool ls_frm_names(const char *path, char schema[LS_IDENTIFIER_SIZE], char table[LS_IDENTIFIER_SIZE])
+{
+    const char *slash = strchr(path, '/');
+    char again[LS_FRM_PATH_SIZE];
+
+    return slash != NULL && ls_symbols.charset != NULL && ls_symbols.convert != NULL &&
+           decode_name(path, (size_t)(slash - path), schema) &&
+           decode_name(slash + 1, strlen(slash + 1), table) && ls_frm_path(schema, table, again) &&
+           strcmp(again, path) == 0;
+}
+
+/* Returns the bytes for free(), or NULL. */
+static char *load(const char *path, size_t *size)
+{
+    const char *data_dir = ls_symbols.data_dir;
+    struct ls_error err = {0};
+    char whole[PATH_MAX], *bytes;
+
+    if (data_dir == NULL ||
+        snprintf(whole, sizeof(whole), "%s/%s.frm", data_dir, path) >= (int)sizeof(whole) ||
+        ls_file_read_small(whole, FILE_MAX, &bytes, size, &err) != LS_OK) {
+        return NULL;
+    }
+    return bytes;
+}
+
+bool ls_frm_read_path(const char *path, unsigned index_number, struct ls_frm *out)
+{
+    size_t size;
+    char *bytes = load(path, &size);
+    const bool ok = bytes != NULL && ls_frm_parse(bytes, size, index_number, out);
+
+    free(bytes);
+    return ok;
+}
+
+bool ls_frm_read(const char *schema, const char *table, unsigned index_number, struct ls_frm *out)
+{
+    char path[LS_FRM_PATH_SIZE];
+
+    return ls_frm_path(schema, table, path) && ls_frm_read_path(path, index_number, out);
+}
+
+bool ls_frm_read_named(struct ls_piece schema, struct ls_piece table, unsigned index_number,
+                       struct ls_frm *out)
+{
+    char schema_name[LS_IDENTIFIER_SIZE], table_name[LS_IDENTIFIER_SIZE];
+
+    snprintf(schema_name, sizeof(schema_name), "%.*s", (int)schema.len, (const char *)schema.data);
+    snprintf(table_name, sizeof(table_name), "%.*s", (int)table.len, (const char *)table.data);
+    return ls_frm_read(schema_name, table_name, index_number, out);
+}
+
+bool ls_frm_read_link(const char *path, char *const *names, size_t count, struct ls_fk_link *out)
+{
+    size_t size;
+    char *bytes = load(path, &size);
+    const bool ok = bytes != NULL && ls_frm_link(bytes, size, names, count, out);
+
+    free(bytes);
+    return ok;
+}
+
+bool ls_frm_read_columns(const char *path, char *const *names, size_t count,
+                         struct ls_index_part *out)
+{
+    size_t size;
+    char *bytes = load(path, &size);
+    const bool ok = bytes != NULL && ls_frm_columns(bytes, size, names, count, out);
+
+    free(bytes);
+    return ok;
+}
+
+bool ls_frm_read_values(const char *schema, const char *table, ls_frm_value_test *test)
+{
+    char path[LS_FRM_PATH_SIZE];
+    size_t size = 0;
+    char *bytes = ls_frm_path(schema, table, path) ? load(path, &size) : NULL;
+    const bool ok = bytes != NULL && ls_frm_all_values(bytes, size, test);
+
+    free(bytes);
+    return ok;
+}
+
+bool ls_frm_has_file(const char *schema, const char *table, const char *extension)
+{
+    char path[LS_FRM_PATH_SIZE], whole[PATH_MAX];
+
+    return ls_symbols.data_dir != NULL && ls_frm_path(schema, table, path) &&
+           snprintf(whole, sizeof(whole), "%s/%s.%s", ls_symbols.data_dir, path, extension) <
+               (int)sizeof(whole) &&
+           ls_file_exists(whole);
+}
+
+bool ls_frm_is_missing(const char *schema, const char *table)
+{
+    struct ls_error err = {0};
+    char path[PATH_MAX];
+    bool is_dir;
+
+    return ls_symbols.data_dir == NULL ||
+           (snprintf(path, sizeof(path), "%s/%s/%s.frm", ls_symbols.data_dir, schema, table) <
+                (int)sizeof(path) &&
+            ls_file_is_dir(path, &is_dir, &err) == LS_E_NOTFOUND);
+}

@@ -1,0 +1,13 @@
+/* Notices that clients read users' tables on this node, for rule 61 (single sync). Monitoring does
+ * not count: it reads variables, and the server's own schemas. */
+#ifndef LS_PROVIDER_MARIADB_SERVER_SESSION_CLIENT_READS_H
+#define LS_PROVIDER_MARIADB_SERVER_SESSION_CLIENT_READS_H
+
+/* Has `seen` called on a client's thread, about once a second while there are such reads. NULL ends
+ * that. */
+void ls_client_reads_watch(void (*seen)(void *ctx), void *ctx);
+/* Checks whether this thread's statement is such a read. Call it when InnoDB commits a statement,
+ * which still has its tables' locks then. */
+void ls_client_reads_note(void);
+
+#endif

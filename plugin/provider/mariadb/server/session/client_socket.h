@@ -1,0 +1,20 @@
+/* The socket of this thread's client. */
+#ifndef LS_PROVIDER_MARIADB_SERVER_SESSION_CLIENT_SOCKET_H
+#define LS_PROVIDER_MARIADB_SERVER_SESSION_CLIENT_SOCKET_H
+
+#include <stdbool.h>
+#include <stddef.h>
+
+/* Makes the server close the connection as soon as it has answered the present statement, which
+ * must not be a stored program's. False: the client has sent further statements, or the socket was
+ * not found. */
+bool ls_client_socket_close_after_answer(void);
+/* Makes the server close the connection after its answer, on any kind of socket. Further statements
+ * that the client has sent may still run. */
+bool ls_client_socket_close_any_after_answer(void);
+
+/* Returns the place of the last packet that the server has read, and the bytes from there to the
+ * end of its buffer. NULL: the socket was not found. */
+const void *ls_client_socket_packet(size_t *size);
+
+#endif

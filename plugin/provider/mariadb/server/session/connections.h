@@ -1,0 +1,30 @@
+/* The server's client connections: their number, ids and addresses, and those that it refuses. */
+#ifndef LS_PROVIDER_MARIADB_SERVER_SESSION_CONNECTIONS_H
+#define LS_PROVIDER_MARIADB_SERVER_SESSION_CONNECTIONS_H
+
+#include <stdbool.h>
+#include <stdint.h>
+
+/* Reads Threads_connected without a lock. Returns false if this server does not show it. */
+bool ls_connections_count(uint32_t *out);
+/* Reads the id of the newest connection without a lock. Returns false if this server does not show
+ * it. */
+bool ls_connections_last_id(uint64_t *out);
+/* Returns the numeric address of this thread's client. NULL: it has none, or that cannot be
+ * read. */
+const char *ls_connections_own_address(void);
+
+/* Why the server has refused connections in the last 20 s. */
+struct ls_refusals {
+    bool full;     /* max_connections */
+    char host[64]; /* the last host that max_connect_errors has blocked; or "" */
+};
+
+/* Returns the reasons for recent refusals. Any thread may call it. */
+struct ls_refusals ls_connections_refused(void);
+/* Reads the counter of refusals. Call it a few times a second, on one thread. */
+void ls_connections_sample(void);
+/* Notes a refusal among the errors that the error hook sees. */
+void ls_connections_note_error(unsigned code, const char *text);
+
+#endif

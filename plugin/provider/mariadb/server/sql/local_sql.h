@@ -1,0 +1,24 @@
+/* Asks this server a question in SQL, through its service for plugins. The query has a connection
+ * and a thread of its own, with all privileges and without replication. */
+#ifndef LS_PROVIDER_MARIADB_SERVER_SQL_LOCAL_SQL_H
+#define LS_PROVIDER_MARIADB_SERVER_SQL_LOCAL_SQL_H
+
+#include "plugin/provider/mariadb/server/sql/own_session.h"
+#include "plugin/server/constants.h"
+
+enum ls_patience {
+    LS_PATIENT, /* until this thread's connection is killed */
+    LS_HURRIED, /* for no lock, and for half a second */
+};
+
+/* Whether a query with this error may succeed when it is repeated. */
+bool ls_local_sql_has_met_lock(unsigned error);
+
+/* The query is UTF-8. Calls fn for each row, and returns the server's error number; 0: none. A
+ * table that does not exist has no rows. The caller's session must not hold a lock that the query
+ * needs.
+ */
+unsigned ls_local_sql_ask(const char *query, enum ls_patience patience, ls_own_row_fn *fn,
+                          void *ctx);
+
+#endif

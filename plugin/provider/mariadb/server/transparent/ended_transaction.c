@@ -1,0 +1,103 @@
+/* Finds the connection's wsrep::transaction, and calls the function that the server itself uses. */
+#include "plugin/provider/mariadb/server/transparent/ended_transaction.h"
+
+#include "plugin/provider/mariadb/server/abi/server.h"
+#include "plugin/provider/mariadb/server/abi/symbols.h"
+#include "plugin/provider/mariadb/server/locks/table_locks.h"
+#include "plugin/provider/mariadb/server/schema/frm_file.h"
+#include "plugin/provider/mariadb/server/transparent/sequence.h"
+#include "plugin/server/constants.h"
+
+#include "wsrep/base/logger.h"
+#include "wsrep/os/foreign.h"
+
+#include <stdatomic.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define NO_ID UINT64_MAX
+#define FIRST_ID (UINT64_C(1) << 61) /* above the server's ids, and below those of reservations */
+
+static void note_table(void *has_sequence, const char *db, const char *table)
+{
+    struct ls_frm frm;
+
+    *(bool *)has_sequence |= ls_frm_read_named((struct ls_piece){db, strlen(db)},
+                                               (struct ls_piece){table, strlen(table)}, 0, &frm) &&
+                             (frm.traits & LS_TRAIT_SEQUENCE) != 0;
+}
+
+static bool is_shown_as_id(void *connection, volatile uint64_t *word)
+{
+    *word = FIRST_ID;
+    const bool is_shown = ls_symbols.transaction_id(connection) == FIRST_ID;
+    *word = NO_ID;
+    return is_shown;
+}
+
+static void *find_transaction(uint64_t *connection)
+{
+    uint64_t *copy = malloc(LS_THD_WORDS_MAX * sizeof(*copy));
+    const size_t words =
+        copy != NULL
+            ? ls_foreign_peek(connection, copy, LS_THD_WORDS_MAX * sizeof(*copy)) / sizeof(*copy)
+            : 0;
+    uint64_t *found = NULL;
+
+    for (size_t i = 0; found == NULL && i + LS_TRANSACTION_ID_WORD < words; i++) {
+        const uint64_t distance = (uintptr_t)(connection + i) - copy[i + LS_TRANSACTION_OWNER_WORD];
+
+        if (copy[i + LS_TRANSACTION_ID_WORD] == NO_ID && distance > 0 &&
+            distance < LS_TRANSACTION_WITHIN &&
+            is_shown_as_id(connection, connection + i + LS_TRANSACTION_ID_WORD)) {
+            found = connection + i;
+        }
+    }
+    free(copy);
+    return found;
+}
+
+/* The server also writes its own tables without a transaction, and means them to stay here. */
+static bool changes_users_row(const wsrep_key_t *key, wsrep_key_type_t type)
+{
+    static const char own[] = "mysql";
+
+    return key != NULL && key->key_parts_num > 2 && type >= WSREP_KEY_UPDATE &&
+           (key->key_parts[0].len != strlen(own) ||
+            memcmp(key->key_parts[0].ptr, own, strlen(own)) != 0);
+}
+
+bool ls_ended_transaction_resume(uint64_t *id, const wsrep_key_t *key, wsrep_key_type_t type)
+{
+    static _Atomic uint64_t count;
+    const struct ls_symbols *s = &ls_symbols;
+    void *connection = ls_server_connection();
+    bool has_sequence = false;
+
+    if (connection == NULL) {
+        return true;
+    }
+    if (!ls_table_locks_each_of(connection, note_table, &has_sequence) && s->report_error != NULL &&
+        changes_users_row(key, type)) {
+        ls_sequence_fail(LS_SEQUENCE_CONFLICT,
+                         "Deadlock: the server would not replicate this statement, as after its "
+                         "first use of a sequence; try restarting transaction");
+        return false;
+    }
+    if (!has_sequence) {
+        return true;
+    }
+    void *transaction = s->begin_transaction != NULL && s->transaction_id != NULL &&
+                                s->transaction_id(connection) == NO_ID
+                            ? find_transaction(connection)
+                            : NULL;
+    const uint64_t next = FIRST_ID + 1 + atomic_fetch_add(&count, 1);
+
+    if (transaction == NULL || s->begin_transaction(transaction, &next) != 0) {
+        ls_warn("A statement has failed, because this server would not replicate it after its "
+                "first use of a sequence. Repeat the statement");
+        return false;
+    }
+    *id = next;
+    return true;
+}
