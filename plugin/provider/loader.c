@@ -8,13 +8,13 @@
 #include "plugin/provider/client/replay.h"
 #include "plugin/provider/client/sync_wait.h"
 #include "plugin/provider/connect.h"
-#include "plugin/provider/events/origin.h"
 #include "plugin/provider/init.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/recv/recv.h"
 #include "plugin/provider/stats/wsrep.h"
 #include "plugin/provider/transfer/donation.h"
 #include "plugin/provider/transfer/joiner.h"
+#include "plugin/provider/transparent/events/origin.h"
 
 #include "wsrep/base/logger.h"
 

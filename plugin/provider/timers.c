@@ -13,7 +13,6 @@
 #include "plugin/provider/mariadb/server/session/ready.h"
 #include "plugin/provider/node/abilities.h"
 #include "plugin/provider/node/ist.h"
-#include "plugin/provider/node/locks.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/proxy_clients.h"
 #include "plugin/provider/node/state.h"
@@ -26,6 +25,7 @@
 #include "plugin/provider/transfer/ist_sender.h"
 #include "plugin/provider/transfer/transport.h"
 #include "plugin/provider/transfer/watch.h"
+#include "plugin/provider/transparent/locks.h"
 
 #include "wsrep/base/logger.h"
 #include "wsrep/os/clock.h"

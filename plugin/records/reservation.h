@@ -1,5 +1,6 @@
 /* What nodes tell each other about a sequence under cluster.transparent (rule 67, sequences), from
- * cluster format 8 on. plugin/provider/order/ranges.h defines *reservation* and *ceiling*. */
+ * cluster format 8 on. plugin/provider/transparent/rules/ranges.h defines *reservation* and
+ * *ceiling*. */
 #ifndef LS_RECORDS_RESERVATION_H
 #define LS_RECORDS_RESERVATION_H
 

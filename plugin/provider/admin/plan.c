@@ -3,7 +3,7 @@
 
 #include "plugin/provider/mariadb/server/abi/server.h"
 #include "plugin/provider/node/node.h"
-#include "plugin/provider/node/transparent.h"
+#include "plugin/provider/transparent/facts.h"
 
 #include "wsrep/base/assert.h"
 #include "wsrep/os/clock.h"

@@ -22,7 +22,6 @@
 #include "plugin/provider/client/submit.h"
 #include "plugin/provider/client/table_keys.h"
 #include "plugin/provider/client/taken_back.h"
-#include "plugin/provider/client/unshared.h"
 #include "plugin/provider/ddl/origin/replace.h"
 #include "plugin/provider/ddl/origin/table_fence.h"
 #include "plugin/provider/mariadb/hooks/autocommit_retry.h"
@@ -43,6 +42,7 @@
 #include "plugin/provider/node/replica.h"
 #include "plugin/provider/node/source_position.h"
 #include "plugin/provider/node/state.h"
+#include "plugin/provider/transparent/client/unshared.h"
 
 #include "gcomm/log/segment.h"
 #include "plugin/provider/mariadb/hooks/binlog.h"

@@ -21,8 +21,8 @@
 #include "certification/order/repeat.h"
 #include "plugin/binlog/row_changes.h"
 #include "plugin/binlog/table_writes.h"
-#include "plugin/provider/client/unshared.h"
 #include "plugin/provider/mariadb/hooks/hooks.h"
+#include "plugin/provider/transparent/client/unshared.h"
 #include "wsrep/base/logger.h"
 #include "wsrep/os/spill.h"
 

@@ -4,7 +4,6 @@
 #include "plugin/provider/client/cascade_times.h"
 #include "plugin/provider/client/context.h"
 #include "plugin/provider/client/submit.h"
-#include "plugin/provider/client/unshared.h"
 #include "plugin/provider/mariadb/formats/row_hashes.h"
 #include "plugin/provider/mariadb/hooks/generated_ids.h"
 #include "plugin/provider/mariadb/server/abi/server.h"
@@ -13,6 +12,7 @@
 #include "plugin/provider/mariadb/server/schema/table_traits.h"
 #include "plugin/provider/mariadb/server/session/session.h"
 #include "plugin/provider/node/node.h"
+#include "plugin/provider/transparent/client/unshared.h"
 
 #include "certification/keys/row_key.h"
 #include "wsrep/base/logger.h"

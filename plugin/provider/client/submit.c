@@ -9,10 +9,10 @@
 #include "plugin/provider/mariadb/hooks/generated_ids.h"
 #include "plugin/provider/mariadb/server/abi/server.h"
 #include "plugin/provider/node/gate.h"
-#include "plugin/provider/node/locks.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/outcome.h"
 #include "plugin/provider/node/state.h"
+#include "plugin/provider/transparent/locks.h"
 
 #include "certification/index/index.h"
 #include "plugin/binlog/events.h"

@@ -21,8 +21,8 @@
 #include "plugin/provider/node/binlog_report.h"
 #include "plugin/provider/node/binlog_unsynced.h"
 #include "plugin/provider/node/commit_settings.h"
-#include "plugin/provider/node/event_records.h"
 #include "plugin/provider/node/node.h"
+#include "plugin/provider/transparent/event_records.h"
 #include "plugin/server/constants.h"
 
 #include "plugin/binlog/ctas.h"

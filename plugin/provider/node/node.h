@@ -7,7 +7,7 @@
  *   clients        certify, commit, run TOI statements, read the status and set options (client/)
  *   appliers       stay inside recv: they apply write-sets and show views (recv/, apply/)
  *   builders       are extra appliers, each started for one table (ddl/build/builder.h)
- *   event workers  claim an occurrence before they run it (events/worker.h)
+ *   event workers  claim an occurrence before they run it (transparent/events/worker.h)
  *   SST threads    run the SST scripts, and report the result (transfer/)
  *   others         start and stop the provider. Any thread can enter a hook (mariadb/hooks/)
  *
@@ -22,8 +22,10 @@
  *   ls-stall       finds out what a stalled apply order waits for (node/stall.h)
  *   ls-stored      learns how far the database is on disk (node/stored.h)
  *   ls-deadlocks   breaks deadlocks between clients and appliers (client/deadlocks.h)
- *   ls-sequences   raises the nodes' rows of a sequence to the highest (client/sequence_rows.h)
- *   ls-events      gives this node's events the cluster's status, if hooked (events/aligner.h)
+ *   ls-sequences   raises the nodes' rows of a sequence to the highest
+ *                  (transparent/client/sequence_rows.h)
+ *   ls-events      gives this node's events the cluster's status, if hooked
+ *                  (transparent/events/aligner.h)
  *   ls-compare     compares definitions after DDL (ddl/compare.h)
  *   ls-discarded   saves the commits that a vote has discarded (apply/discarded.h)
  *   ls-jobs        saves the status of jobs (stats/jobs.h)
@@ -45,7 +47,7 @@
  *   ls-gate        gets that change its locks (ddl/change_guard.h)
  *   ls-change      finds out what that change has made of the table (ddl/change_table.h)
  *   ls-survey      reads this node's copy of a table for a survey (ddl/surveys.h)
- *   ls-locks       closes the connections that have lost their named locks (node/locks.h)
+ *   ls-locks       closes the connections that have lost their named locks (transparent/locks.h)
  *   ls-foreign     reads the foreign keys that have changed (mariadb/server/schema/foreign_keys.h)
  *   ls-sql         runs a query for a thread that is in a statement
  *                  (mariadb/server/sql/local_sql.h)

@@ -135,7 +135,7 @@ struct ls_trx {
     struct ls_id_tables id_tables;
     int64_t ids_seen;
     bool may_repeat_ids; /* it has written any such table, also with cluster.transparent off */
-    bool meets_consecutive_ids;     /* owned by client/unshared.c, like the next */
+    bool meets_consecutive_ids;     /* owned by transparent/client/unshared.c, like the next */
     bool has_drawn_unreserved;      /* from a sequence, so it must not commit */
     bool rejected;                  /* by certification */
     int64_t conflict_seqno;         /* of the write-set that it failed against; 0: none */

@@ -9,7 +9,6 @@
 #include "plugin/provider/mariadb/server/session/connections.h"
 #include "plugin/provider/mariadb/server/session/session.h"
 #include "plugin/provider/node/binlog_report.h"
-#include "plugin/provider/node/engine_choice.h"
 #include "plugin/provider/node/fulltext.h"
 #include "plugin/provider/node/proxy_clients.h"
 #include "plugin/provider/node/storage.h"
@@ -21,6 +20,7 @@
 #include "plugin/provider/stats/proxy_checks.h"
 #include "plugin/provider/stats/transfer.h"
 #include "plugin/provider/transfer/watch.h"
+#include "plugin/provider/transparent/engine_choice.h"
 #include "plugin/records/patching.h"
 
 #include "wsrep/base/assert.h"

@@ -4,7 +4,7 @@
 #define LS_SIM_LOCKS_MODEL_H
 
 #include "certification/index/index.h"
-#include "plugin/provider/order/lock_requests.h"
+#include "plugin/provider/transparent/rules/lock_requests.h"
 #include "wsrep/base/prng.h"
 
 #define NODES 4

@@ -1,5 +1,6 @@
-/* A node: its delivery, its appliers and its sessions, which act as client/named_locks.c does. The
- * planted bugs change what the product's code is given. */
+/* A node: its delivery, its appliers and its sessions, which act as
+ * transparent/client/named_locks.c does. The planted bugs change what the product's code is given.
+ */
 #include "test/sim/locks/model.h"
 
 #include "wsrep/base/assert.h"

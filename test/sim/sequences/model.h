@@ -3,8 +3,8 @@
 #ifndef LS_SIM_SEQUENCES_MODEL_H
 #define LS_SIM_SEQUENCES_MODEL_H
 
-#include "plugin/provider/order/ranges.h"
-#include "plugin/provider/order/sequence_exchange.h"
+#include "plugin/provider/transparent/rules/ranges.h"
+#include "plugin/provider/transparent/rules/sequence_exchange.h"
 #include "wsrep/base/prng.h"
 
 #define NODES 4

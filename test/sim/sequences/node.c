@@ -1,4 +1,5 @@
-/* A node: its delivery thread, its applier, the thread of client/sequence_rows.c, and a session. */
+/* A node: its delivery thread, its applier, the thread of transparent/client/sequence_rows.c, and a
+ * session. */
 #include "test/sim/sequences/model.h"
 
 static const struct ls_sequence_definition definition = {

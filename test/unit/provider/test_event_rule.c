@@ -1,5 +1,5 @@
 /* What a node does with an event under cluster.transparent (rule 68). */
-#include "plugin/provider/events/rule.h"
+#include "plugin/provider/transparent/events/rule.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

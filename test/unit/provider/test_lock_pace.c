@@ -1,5 +1,5 @@
 /* When a session in GET_LOCK() asks and withdraws, by docs/operating/transparent.md. */
-#include "plugin/provider/order/lock_pace.h"
+#include "plugin/provider/transparent/rules/lock_pace.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

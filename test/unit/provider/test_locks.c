@@ -1,5 +1,5 @@
 /* The records and the table of named locks. test/sim/locks has the nodes around them. */
-#include "plugin/provider/order/lock_table.h"
+#include "plugin/provider/transparent/rules/lock_table.h"
 #include "plugin/records/entry.h"
 
 #include <setjmp.h>

@@ -1,5 +1,5 @@
 /* The ranges of a sequence: their arithmetic, their records, and nodes that reserve at once. */
-#include "plugin/provider/order/ranges.h"
+#include "plugin/provider/transparent/rules/ranges.h"
 
 #include "plugin/binlog/sequence_row.h"
 #include "plugin/binlog/table_writes.h"

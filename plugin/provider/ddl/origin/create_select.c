@@ -4,7 +4,7 @@
 #include "plugin/provider/mariadb/server/abi/server.h"
 #include "plugin/provider/mariadb/server/session/session.h"
 #include "plugin/provider/mariadb/server/session/statement_session.h"
-#include "plugin/provider/node/engine_choice.h"
+#include "plugin/provider/transparent/engine_choice.h"
 #include "plugin/sql/engines.h"
 #include "plugin/sql/misread.h"
 

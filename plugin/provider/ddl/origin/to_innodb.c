@@ -14,7 +14,7 @@
 #include "plugin/provider/mariadb/server/session/session.h"
 #include "plugin/provider/mariadb/server/session/statement_session.h"
 #include "plugin/provider/mariadb/server/sql/nested_sql.h"
-#include "plugin/provider/node/engine_choice.h"
+#include "plugin/provider/transparent/engine_choice.h"
 #include "plugin/sql/clauses.h"
 #include "plugin/sql/engines.h"
 #include "plugin/sql/ignored_keys.h"

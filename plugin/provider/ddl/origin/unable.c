@@ -13,8 +13,8 @@
 #include "plugin/provider/mariadb/server/session/statement_session.h"
 #include "plugin/provider/mariadb/server/transparent/transparent.h"
 #include "plugin/provider/node/abilities.h"
-#include "plugin/provider/node/engine_choice.h"
-#include "plugin/provider/node/event_mutex.h"
+#include "plugin/provider/transparent/engine_choice.h"
+#include "plugin/provider/transparent/event_mutex.h"
 #include "plugin/sql/clauses.h"
 #include "plugin/sql/engines.h"
 

@@ -1,5 +1,5 @@
 /* Lets the provider decide whether the event scheduler's worker runs its event. The *gate* is the
- * provider's three callbacks for that; events/rule.h defines *claim*. */
+ * provider's three callbacks for that; transparent/events/rule.h defines *claim*. */
 #ifndef LS_PROVIDER_MARIADB_HOOKS_EVENT_JOB_H
 #define LS_PROVIDER_MARIADB_HOOKS_EVENT_JOB_H
 

@@ -25,7 +25,7 @@ static inline bool ls_transparent_is_on(void)
 /* Whether it has been on at any time in this process. */
 bool ls_transparent_has_been_on(void);
 
-/* Sets the value, and returns the former one. Only recv/transparent.c calls it. */
+/* Sets the value, and returns the former one. Only transparent/recv/switch.c calls it. */
 int64_t ls_transparent_set(int64_t since);
 
 #endif
