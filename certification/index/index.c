@@ -2,6 +2,7 @@
 #include "certification/index/index.h"
 
 #include "certification/index/table.h"
+#include "wsrep/base/alloc.h"
 #include "wsrep/base/assert.h"
 
 #include <stdlib.h>
@@ -116,8 +117,7 @@ static uint32_t source_add(struct ls_cert *c, const struct ls_uuid *uuid, int64_
         }
         c->source_cap =
             c->source_cap == 0 ? 15 : c->source_cap * 2 + 1; /* 2^n - 1: ends at the mask */
-        c->sources = realloc(c->sources, c->source_cap * sizeof(*c->sources));
-        LS_ASSERT(c->sources != NULL);
+        c->sources = ls_resize(c->sources, c->source_cap * sizeof(*c->sources));
     }
     c->sources[c->source_count] = (struct source){*uuid, seqno};
     return ++c->source_count;
@@ -525,9 +525,9 @@ void ls_cert_set_optimistic_pa(struct ls_cert *c, bool on)
 
 struct ls_cert *ls_cert_create(int64_t start, int64_t cut)
 {
-    struct ls_cert *c = calloc(1, sizeof(*c));
+    struct ls_cert *c = ls_alloc(sizeof(*c));
 
-    LS_ASSERT(c != NULL && start >= LS_SEQNO_UNDEFINED);
+    LS_ASSERT(start >= LS_SEQNO_UNDEFINED);
     ls_table_init(&c->table);
     c->base = start;
     c->position = start;

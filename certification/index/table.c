@@ -1,7 +1,7 @@
 /* The segmented hash table that holds the keys of the certification index. */
 #include "certification/index/table.h"
 
-#include "wsrep/base/assert.h"
+#include "wsrep/base/alloc.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -18,13 +18,6 @@
 #define MERGE_COUNT (SEGMENT_CAP * 7u / 20u)
 /* Free slots after the last used one, following a rebuild. The very last always stays free. */
 #define SLACK(cap) (16u + (cap) / 64u)
-
-static void *must_alloc(void *p)
-{
-    /* A node that continued without a certification result would diverge. */
-    LS_ASSERT(p != NULL);
-    return p;
-}
 
 static uint64_t hash_lo(const struct ls_hash128 *hash)
 {
@@ -81,7 +74,7 @@ static struct ls_slot *scratch_reserve(struct ls_table *t, int which, size_t cou
 {
     if (t->scratch_size[which] < count) {
         free(t->scratch[which]);
-        t->scratch[which] = must_alloc(malloc(count * sizeof(struct ls_slot)));
+        t->scratch[which] = ls_alloc_raw(count * sizeof(struct ls_slot));
         t->bytes += (count - t->scratch_size[which]) * sizeof(struct ls_slot);
         t->scratch_size[which] = count;
     }
@@ -120,7 +113,7 @@ static void fill(struct ls_table *t, struct ls_table_segment *seg, const struct 
     seg->cap = cap;
     seg->alloc = (next > cap ? next : cap) + SLACK(cap);
     seg->count = n;
-    seg->slots = must_alloc(calloc(seg->alloc, sizeof(struct ls_slot)));
+    seg->slots = ls_alloc_array(seg->alloc, sizeof(struct ls_slot));
     t->bytes += seg->alloc * sizeof(struct ls_slot);
     t->count += n;
     next = 0;
@@ -134,7 +127,7 @@ static void fill(struct ls_table *t, struct ls_table_segment *seg, const struct 
 
 static struct ls_table_segment *segment_create(struct ls_table *t, uint32_t depth)
 {
-    struct ls_table_segment *seg = must_alloc(calloc(1, sizeof(*seg)));
+    struct ls_table_segment *seg = ls_alloc(sizeof(*seg));
 
     seg->depth = depth;
     t->bytes += sizeof(*seg);
@@ -153,7 +146,7 @@ static void dir_double(struct ls_table *t)
 {
     size_t size = (size_t)1 << t->depth;
 
-    t->dir = must_alloc(realloc(t->dir, 2 * size * sizeof(*t->dir)));
+    t->dir = ls_resize(t->dir, 2 * size * sizeof(*t->dir));
     for (size_t i = size; i-- > 0;) {
         t->dir[2 * i] = t->dir[2 * i + 1] = t->dir[i];
     }
@@ -222,7 +215,7 @@ static void merge(struct ls_table *t, size_t index, uint64_t dead)
     }
     n_a = collect(t, 0, seg, dead);
     n_b = collect(t, 1, other, dead);
-    merged = must_alloc(malloc(((size_t)n_a + n_b + 1) * sizeof(*merged)));
+    merged = ls_alloc_raw(((size_t)n_a + n_b + 1) * sizeof(*merged));
     a = t->scratch[0];
     b = t->scratch[1];
     out = merged;
@@ -241,7 +234,7 @@ static void merge(struct ls_table *t, size_t index, uint64_t dead)
 void ls_table_init(struct ls_table *t)
 {
     *t = (struct ls_table){.bytes = sizeof(struct ls_table_segment *)};
-    t->dir = must_alloc(malloc(sizeof(*t->dir)));
+    t->dir = ls_alloc_raw(sizeof(*t->dir));
     t->dir[0] = segment_create(t, 0);
     fill(t, t->dir[0], NULL, 0);
 }

@@ -2,7 +2,7 @@
  */
 #include "certification/order/fills.h"
 
-#include "wsrep/base/assert.h"
+#include "wsrep/base/alloc.h"
 #include "wsrep/base/cursor.h"
 
 #include <stdlib.h>
@@ -35,8 +35,7 @@ void ls_fill_set_add(struct ls_fill_set *set, struct ls_parent_value fill)
     }
     if (set->count == set->capacity) {
         set->capacity = set->capacity == 0 ? 4 : 2 * set->capacity;
-        set->at = realloc(set->at, set->capacity * sizeof(fill));
-        LS_ASSERT(set->at != NULL);
+        set->at = ls_resize(set->at, set->capacity * sizeof(fill));
     }
     set->at[set->count++] = fill;
 }
@@ -70,9 +69,8 @@ void ls_fill_set_free(struct ls_fill_set *set)
 void *ls_fill_set_encode(const struct ls_fill_set *set, size_t *size)
 {
     *size = sizeof(uint32_t) + set->count * FILL_SIZE;
-    void *bytes = malloc(*size);
+    void *bytes = ls_alloc_raw(*size);
 
-    LS_ASSERT(bytes != NULL);
     struct ls_writer w = ls_writer_init(bytes, *size);
     ls_put_u32(&w, MAGIC);
     for (size_t i = 0; i < set->count; i++) {

@@ -1,7 +1,7 @@
 /* See id_rule.h. */
 #include "certification/order/id_rule.h"
 
-#include "wsrep/base/assert.h"
+#include "wsrep/base/alloc.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -31,8 +31,7 @@ void ls_id_tables_add(struct ls_id_tables *set, uint64_t table)
             return;
         }
     }
-    uint64_t *at = realloc(set->at, (set->count + 1) * sizeof(*at));
-    LS_ASSERT(at != NULL);
+    uint64_t *at = ls_resize(set->at, (set->count + 1) * sizeof(*at));
     at[set->count++] = table;
     set->at = at;
 }

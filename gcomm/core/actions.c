@@ -2,6 +2,7 @@
 #include "gcomm/core/actions.h"
 
 #include "gcomm/core/internal.h"
+#include "wsrep/base/alloc.h"
 
 #include <stdarg.h>
 #include <stdio.h>
@@ -16,8 +17,7 @@ struct ls_action *core_act(struct ls_core *c, enum ls_action_type type)
     /* Each new action invalidates pointers to earlier ones. Moving the list every time lets the
      * sanitizer find a stale pointer. */
     if (c->action_count > 0 && c->action_count < 64) {
-        struct ls_action *moved = malloc(c->action_cap * sizeof(*moved));
-        LS_ASSERT(moved != NULL);
+        struct ls_action *moved = ls_alloc_raw(c->action_cap * sizeof(*moved));
         memcpy(moved, c->actions, c->action_count * sizeof(*moved));
         free(c->actions);
         c->actions = moved;
@@ -25,8 +25,7 @@ struct ls_action *core_act(struct ls_core *c, enum ls_action_type type)
 #endif
     if (c->action_count == c->action_cap) {
         size_t cap = c->action_cap == 0 ? 32 : 2 * c->action_cap;
-        struct ls_action *grown = realloc(c->actions, cap * sizeof(*grown));
-        LS_ASSERT(grown != NULL); /* without actions the order would be lost silently */
+        struct ls_action *grown = ls_resize(c->actions, cap * sizeof(*grown));
         c->actions = grown;
         c->action_cap = cap;
     }
@@ -65,13 +64,11 @@ void core_log(struct ls_core *c, enum ls_logger_level level, const char *fmt, ..
 
 void *core_scratch(struct ls_core *c, size_t size)
 {
-    void *p = malloc(size);
+    void *p = ls_alloc_raw(size);
 
-    LS_ASSERT(p != NULL);
     if (c->scratch_count == c->scratch_cap) {
         size_t cap = c->scratch_cap == 0 ? 8 : 2 * c->scratch_cap;
-        void **grown = realloc(c->scratch, cap * sizeof(*grown));
-        LS_ASSERT(grown != NULL);
+        void **grown = ls_resize(c->scratch, cap * sizeof(*grown));
         c->scratch = grown;
         c->scratch_cap = cap;
     }

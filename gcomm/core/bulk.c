@@ -13,6 +13,7 @@
 #include "gcomm/core/peers.h"
 #include "gcomm/core/quorum.h"
 #include "gcomm/core/submit.h"
+#include "wsrep/base/alloc.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -37,8 +38,7 @@ static struct bulk_payload *payload_get(struct ls_core *c, const struct ls_sub_i
     }
     if (c->bulk.count == c->bulk.cap) {
         size_t cap = c->bulk.cap == 0 ? 8 : 2 * c->bulk.cap;
-        struct bulk_payload *grown = realloc(c->bulk.payloads, cap * sizeof(*grown));
-        LS_ASSERT(grown != NULL);
+        struct bulk_payload *grown = ls_resize(c->bulk.payloads, cap * sizeof(*grown));
         c->bulk.payloads = grown;
         c->bulk.cap = cap;
     }

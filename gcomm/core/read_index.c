@@ -17,6 +17,7 @@
 #include "gcomm/core/read_grant.h"
 #include "gcomm/core/read_lease.h"
 #include "gcomm/core/site.h"
+#include "wsrep/base/alloc.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -166,8 +167,7 @@ void core_read_index_on_event(struct ls_core *c, uint64_t token)
     }
     if (c->reads.count == c->reads.cap) {
         size_t cap = c->reads.cap == 0 ? 16 : 2 * c->reads.cap;
-        struct read_waiter *grown = realloc(c->reads.waiters, cap * sizeof(*grown));
-        LS_ASSERT(grown != NULL);
+        struct read_waiter *grown = ls_resize(c->reads.waiters, cap * sizeof(*grown));
         c->reads.waiters = grown;
         c->reads.cap = cap;
     }

@@ -12,6 +12,7 @@
 #include "gcomm/core/read_index.h"
 #include "gcomm/core/submit.h"
 #include "gcomm/core/writer_lease.h"
+#include "wsrep/base/alloc.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -88,8 +89,7 @@ static bool control_decode(struct ls_core *c, const struct ls_entry *e, struct c
     k->type = e->type;
     switch (e->type) {
     case LS_ENTRY_CONFIG:
-        k->u.config = malloc(sizeof(*k->u.config));
-        LS_ASSERT(k->u.config != NULL);
+        k->u.config = ls_alloc_raw(sizeof(*k->u.config));
         rc = ls_config_decode(e->payload, e->size, k->u.config, &err);
         if (rc != LS_OK) {
             free(k->u.config);
@@ -151,8 +151,7 @@ static void control_push(struct ls_core *c, const struct control *k)
 {
     if (c->control_count == c->control_cap) {
         size_t cap = c->control_cap == 0 ? 16 : 2 * c->control_cap;
-        struct control *grown = realloc(c->controls, cap * sizeof(*grown));
-        LS_ASSERT(grown != NULL);
+        struct control *grown = ls_resize(c->controls, cap * sizeof(*grown));
         c->controls = grown;
         c->control_cap = cap;
     }
@@ -555,8 +554,7 @@ enum ls_rc core_store_load(struct ls_core *c, const struct ls_core_start *start,
     if (c->pending_index != 0) {
         /* a configuration pending at the base: as a control entry, so that it can commit */
         struct control k = {.index = c->pending_index, .type = LS_ENTRY_CONFIG};
-        k.u.config = malloc(sizeof(*k.u.config));
-        LS_ASSERT(k.u.config != NULL);
+        k.u.config = ls_alloc_raw(sizeof(*k.u.config));
         *k.u.config = c->latest;
         control_push(c, &k);
         if (c->config_index >= k.index) {

@@ -17,6 +17,7 @@
 #include "gcomm/core/peers.h"
 #include "gcomm/core/roles.h"
 #include "gcomm/core/store.h"
+#include "wsrep/base/alloc.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -320,13 +321,11 @@ void core_submit_on_event(struct ls_core *c, const struct ls_event *ev)
     s->size = ev->u.submit.size;
     s->hash = ev->u.submit.payload_hash;
     if (s->type == LS_ENTRY_STATE) {
-        s->state = malloc(s->size + 1);
-        LS_ASSERT(s->state != NULL);
+        s->state = ls_alloc_raw(s->size + 1);
         memcpy(s->state, ev->u.submit.payload, s->size);
     }
     if (core_is_big_id(s->id)) {
-        s->recipients = calloc(LS_MAX_MEMBERS, sizeof(*s->recipients));
-        LS_ASSERT(s->recipients != NULL);
+        s->recipients = ls_alloc_array(LS_MAX_MEMBERS, sizeof(*s->recipients));
         send_to_members(c, s);
     }
     if (c->role == LS_ROLE_LEADER) {

@@ -18,6 +18,7 @@
 #include "gcomm/engine/sync.h"
 #include "gcomm/engine/watchdog.h"
 #include "gcomm/engine/written.h"
+#include "wsrep/base/alloc.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -33,8 +34,7 @@ static void *grow(void *array, size_t *cap, size_t need, size_t item)
         while (to < need) {
             to *= 2;
         }
-        array = realloc(array, to * item);
-        LS_ASSERT(array != NULL);
+        array = ls_resize(array, to * item);
         *cap = to;
     }
     return array;
@@ -51,8 +51,7 @@ static void own_push(struct ls_engine *e, uint64_t index, uint64_t id)
 {
     if (e->own_count == e->own_cap) {
         size_t cap = e->own_cap == 0 ? 1024 : 2 * e->own_cap;
-        struct own_index *ring = malloc(cap * sizeof(*ring));
-        LS_ASSERT(ring != NULL);
+        struct own_index *ring = ls_alloc_raw(cap * sizeof(*ring));
         for (size_t i = 0; i < e->own_count; i++) {
             ring[i] = *own_at(e, i);
         }

@@ -8,6 +8,7 @@
 #include "gcomm/engine/internal.h"
 #include "gcomm/engine/peers.h"
 #include "gcomm/engine/submit.h"
+#include "wsrep/base/alloc.h"
 
 #include <stdlib.h>
 
@@ -110,8 +111,7 @@ void engine_bulk_send_start(struct ls_engine *e, const struct ls_uuid *to, uint6
     if (blob == NULL) {
         return; /* settled meanwhile, or no memory: the leader asks for the bytes if it must */
     }
-    s = calloc(1, sizeof(*s));
-    LS_ASSERT(s != NULL);
+    s = ls_alloc(sizeof(*s));
     s->engine = e;
     s->to = *to;
     s->id = id;

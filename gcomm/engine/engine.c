@@ -17,6 +17,7 @@
 #include "gcomm/engine/sync.h"
 #include "gcomm/engine/trust.h"
 #include "gcomm/engine/watchdog.h"
+#include "wsrep/base/alloc.h"
 #include "wsrep/base/text.h"
 
 #include <stdio.h>
@@ -25,8 +26,7 @@
 
 static const char *keep_string(struct ls_engine *e, size_t i, const char *s)
 {
-    e->strings[i] = s != NULL ? strdup(s) : NULL;
-    LS_ASSERT(s == NULL || e->strings[i] != NULL);
+    e->strings[i] = s != NULL ? ls_strdup(s) : NULL;
     return e->strings[i];
 }
 

@@ -5,6 +5,7 @@
 #include "gcomm/engine/loop.h"
 #include "gcomm/engine/peers.h"
 #include "gcomm/engine/recovery.h"
+#include "wsrep/base/alloc.h"
 #include "wsrep/base/logger.h"
 
 #include <stdio.h>
@@ -35,12 +36,10 @@ void engine_forming_start(struct ls_engine *e, const char *const *peers, size_t 
     if (!engine_forming_is_active(e)) {
         return;
     }
-    f->list = calloc(count, sizeof(*f->list));
-    f->places = calloc(count, sizeof(*f->places));
-    LS_ASSERT(f->list != NULL && f->places != NULL);
+    f->list = ls_alloc_array(count, sizeof(*f->list));
+    f->places = ls_alloc_array(count, sizeof(*f->places));
     for (f->count = 0; f->count < count; f->count++) {
-        f->list[f->count] = strdup(peers[f->count]);
-        LS_ASSERT(f->list[f->count] != NULL);
+        f->list[f->count] = ls_strdup(peers[f->count]);
     }
     f->listen_until_us = ls_clock_us() + BOOTSTRAP_LISTEN_US;
     ls_info(

@@ -11,6 +11,7 @@
  *         the latest configuration and the committed one, each behind its size (4) */
 #include "gcomm/engine/last_members.h"
 
+#include "wsrep/base/alloc.h"
 #include "wsrep/base/assert.h"
 #include "wsrep/base/cursor.h"
 #include "wsrep/base/hash.h"
@@ -50,9 +51,8 @@ static void put_config(struct ls_writer *w, const struct ls_config *config)
 /* The file's bytes, for free(). */
 static uint8_t *encode(const struct last_members *m, size_t *size)
 {
-    uint8_t *bytes = malloc(FILE_MAX);
+    uint8_t *bytes = ls_alloc_raw(FILE_MAX);
 
-    LS_ASSERT(bytes != NULL);
     struct ls_writer head = ls_writer_init(bytes, HASH_SIZE);
     struct ls_writer w = ls_writer_init(bytes + HASH_SIZE, FILE_MAX - HASH_SIZE);
     ls_put_u16(&w, VERSION);

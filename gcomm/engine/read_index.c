@@ -6,6 +6,7 @@
 #include "gcomm/engine/corruption.h"
 #include "gcomm/engine/internal.h"
 #include "gcomm/engine/loop.h"
+#include "wsrep/base/alloc.h"
 
 #include <stdlib.h>
 
@@ -21,9 +22,8 @@ struct read_batch {
 
 static struct read_batch *batch_create(void)
 {
-    struct read_batch *b = calloc(1, sizeof(*b));
+    struct read_batch *b = ls_alloc(sizeof(*b));
 
-    LS_ASSERT(b != NULL);
     ls_mutex_init(&b->mutex);
     ls_cond_init(&b->done);
     atomic_init(&b->refs, 1);

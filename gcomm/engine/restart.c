@@ -7,6 +7,7 @@
 #include "gcomm/engine/reports.h"
 #include "gcomm/engine/trust.h"
 #include "gcomm/engine/watchdog.h"
+#include "wsrep/base/alloc.h"
 
 #include <stdlib.h>
 
@@ -38,10 +39,9 @@ static bool has_lost_log(const struct ls_engine *e, const struct last_members *m
 
 void engine_restart_open(struct ls_engine *e, const struct ls_identity *before)
 {
-    struct last_members *m = malloc(sizeof(*m));
+    struct last_members *m = ls_alloc_raw(sizeof(*m));
     struct ls_error err = {0};
 
-    LS_ASSERT(m != NULL);
     enum ls_rc rc = last_members_read(e->opt.data_dir, m, &err);
     if (rc == LS_OK && has_lost_log(e, m, before)) {
         m->term = before->term > m->term ? before->term : m->term;
@@ -95,10 +95,9 @@ static void remove_members(struct ls_engine *e)
 
 static void store_members(struct ls_engine *e, const struct ls_core_status *st)
 {
-    struct last_members *m = calloc(1, sizeof(*m));
+    struct last_members *m = ls_alloc(sizeof(*m));
     struct ls_error err = {0};
 
-    LS_ASSERT(m != NULL);
     m->member_incarnation = e->identity.incarnation;
     m->id = e->identity.id;
     m->home = e->evidence.home;

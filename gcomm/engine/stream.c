@@ -6,6 +6,7 @@
 #include "gcomm/engine/batching.h"
 #include "gcomm/engine/internal.h"
 #include "gcomm/engine/submit.h"
+#include "wsrep/base/alloc.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -87,13 +88,11 @@ void engine_stream_put(struct ls_engine *e, const struct ls_stream_event *ev,
                        const struct ls_config *config)
 {
     struct stream *s = &e->stream;
-    struct mark *m = calloc(1, sizeof(*m));
+    struct mark *m = ls_alloc(sizeof(*m));
 
-    LS_ASSERT(m != NULL);
     m->event = *ev;
     if (config != NULL) {
-        m->event.config = malloc(sizeof(*config));
-        LS_ASSERT(m->event.config != NULL);
+        m->event.config = ls_alloc_raw(sizeof(*config));
         *m->event.config = *config;
     }
     ls_mutex_lock(&s->mutex);
@@ -205,8 +204,7 @@ static enum ls_rc decode_config(struct ls_stream_event *out)
     struct ls_error err = {0};
     enum ls_rc rc;
 
-    out->config = malloc(sizeof(*out->config));
-    LS_ASSERT(out->config != NULL);
+    out->config = ls_alloc_raw(sizeof(*out->config));
     rc = ls_config_decode(out->entry.payload, out->entry.size, out->config, &err);
     if (rc != LS_OK) {
         ls_error_log("Cannot read configuration entry %llu of the write-set log: %s",

@@ -20,6 +20,7 @@
 #include "gcomm/engine/internal.h"
 #include "gcomm/engine/loop.h"
 #include "gcomm/engine/stats.h"
+#include "wsrep/base/alloc.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -49,8 +50,7 @@ static struct slot *slot_add(struct ls_engine *e, uint64_t id)
     if (s != NULL) {
         e->submit.free_slots = s->next;
     } else {
-        s = malloc(sizeof(*s));
-        LS_ASSERT(s != NULL);
+        s = ls_alloc_raw(sizeof(*s));
     }
     memset(s, 0, sizeof(*s));
     s->id = id;
@@ -349,9 +349,8 @@ static void push_cancelled(struct ls_engine *e, uint64_t id)
 {
     if (e->submit.cancelled_count == e->submit.cancelled_cap) {
         e->submit.cancelled_cap = e->submit.cancelled_cap == 0 ? 16 : 2 * e->submit.cancelled_cap;
-        e->submit.cancelled =
-            realloc(e->submit.cancelled, e->submit.cancelled_cap * sizeof(e->submit.cancelled[0]));
-        LS_ASSERT(e->submit.cancelled != NULL);
+        e->submit.cancelled = ls_resize(e->submit.cancelled,
+                                        e->submit.cancelled_cap * sizeof(e->submit.cancelled[0]));
     }
     e->submit.cancelled[e->submit.cancelled_count++] = id;
 }

@@ -4,6 +4,7 @@
 #include "gcomm/core/config.h"
 #include "lockstep_version.h"
 #include "wsrep/api/wsrep_api.h"
+#include "wsrep/base/alloc.h"
 #include "wsrep/base/assert.h"
 #include "wsrep/base/logger.h"
 #include "wsrep/base/text.h"
@@ -75,8 +76,7 @@ static char **text_of(struct ls_arbitrator_command *c, int key)
 static void keep(char **at, const char *value)
 {
     free(*at);
-    *at = strdup(value);
-    LS_ASSERT(*at != NULL);
+    *at = ls_strdup(value);
 }
 
 /* Every list of provider options counts: a dropped one could hold the TLS keys. */

@@ -3,6 +3,7 @@
 
 #include "sst/donor/donor.h"
 #include "wsrep/api/wsrep_api.h"
+#include "wsrep/base/alloc.h"
 #include "wsrep/base/assert.h"
 #include "wsrep/base/logger.h"
 #include "wsrep/os/clock.h"
@@ -16,9 +17,8 @@
 
 void ls_arbitrator_member_init(struct ls_arbitrator_member *m, struct ls_engine *e)
 {
-    struct ls_engine_stats *stats = calloc(1, sizeof(*stats));
+    struct ls_engine_stats *stats = ls_alloc(sizeof(*stats));
 
-    LS_ASSERT(stats != NULL);
     memset(m, 0, sizeof(*m));
     m->engine = e;
     ls_engine_get_stats(e, stats);
@@ -282,10 +282,9 @@ static void request_transfer(struct ls_arbitrator_member *m)
     struct ls_sst_request r = {.joiner = m->id, .position = {.seqno = LS_SEQNO_UNDEFINED}};
     size_t size;
     size_t len = strlen(m->sst);
-    char *text = calloc(1, len + 2), *colon;
+    char *text = ls_alloc(len + 2), *colon;
     void *buf;
 
-    LS_ASSERT(text != NULL);
     memcpy(text, m->sst, len);
     colon = strchr(text, ':');
     if (colon != NULL) {

@@ -2,7 +2,7 @@
 #include "plugin/health/command.h"
 
 #include "lockstep_version.h"
-#include "wsrep/base/assert.h"
+#include "wsrep/base/alloc.h"
 #include "wsrep/base/disabled.h"
 #include "wsrep/base/logger.h"
 #include "wsrep/os/file.h"
@@ -79,8 +79,7 @@ static const struct argp_option options[] = {
 static void keep(char **at, const char *value)
 {
     free(*at);
-    *at = strdup(value);
-    LS_ASSERT(*at != NULL);
+    *at = ls_strdup(value);
 }
 
 static enum ls_rc take_number(const char *name, const char *value, int64_t low, int64_t high,

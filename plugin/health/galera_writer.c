@@ -3,7 +3,7 @@
 
 #include "plugin/health/probe.h"
 #include "plugin/problems/list.h"
-#include "wsrep/base/assert.h"
+#include "wsrep/base/alloc.h"
 #include "wsrep/base/hash.h"
 #include "wsrep/os/thread.h"
 
@@ -75,8 +75,7 @@ enum ls_rc ls_galera_writer_start(const char *after, struct ls_health_source *so
     if (before == NULL) {
         return LS_E_INVAL;
     }
-    struct ls_galera_writer *w = calloc(1, sizeof(*w));
-    LS_ASSERT(w != NULL);
+    struct ls_galera_writer *w = ls_alloc(sizeof(*w));
     w->inner = *source;
     w->before = before;
     if (!ls_thread_start(&w->thread, "ls-writer", watch, w)) {

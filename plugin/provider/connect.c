@@ -37,7 +37,7 @@
 #include "gcomm/options/cluster_url.h"
 #include "gcomm/options/engine_options.h"
 #include "sst/state/recovery_marks.h"
-#include "wsrep/base/assert.h"
+#include "wsrep/base/alloc.h"
 #include "wsrep/base/logger.h"
 #include "wsrep/base/text.h"
 #include "wsrep/os/clock.h"
@@ -367,10 +367,9 @@ static enum ls_rc wait_admitted(struct ls_provider *p, struct ls_provider_settin
 static enum ls_rc connect_to(struct ls_provider *p, const char *cluster_name, const char *address,
                              bool bootstrap, struct ls_error *err)
 {
-    struct ls_cluster_url *url = malloc(sizeof(*url));
+    struct ls_cluster_url *url = ls_alloc_raw(sizeof(*url));
     struct ls_provider_settings s;
 
-    LS_ASSERT(url != NULL);
     enum ls_rc rc = ls_cluster_url_load(address, p->options, url, err);
     if (rc == LS_OK) {
         ls_provider_options_get(p->options, &s);

@@ -53,7 +53,7 @@
 #include "plugin/provider/transparent/sequences.h"
 #include "plugin/records/patches_variable.h"
 
-#include "wsrep/base/assert.h"
+#include "wsrep/base/alloc.h"
 #include "wsrep/base/logger.h"
 
 #include <stdlib.h>
@@ -79,10 +79,9 @@ static void copy_server(struct ls_server_args *s, const struct wsrep_init_args *
     s->apply = args->apply_cb;
     s->sst_donate = args->sst_donate_cb;
     s->synced = args->synced_cb;
-    s->node_name = strdup(args->node_name != NULL ? args->node_name : "");
-    s->incoming = strdup(args->node_incoming != NULL ? args->node_incoming : "");
-    s->data_dir = strdup(args->data_dir != NULL ? args->data_dir : ".");
-    LS_ASSERT(s->node_name != NULL && s->incoming != NULL && s->data_dir != NULL);
+    s->node_name = ls_strdup(args->node_name != NULL ? args->node_name : "");
+    s->incoming = ls_strdup(args->node_incoming != NULL ? args->node_incoming : "");
+    s->data_dir = ls_strdup(args->data_dir != NULL ? args->data_dir : ".");
     s->proto_ver = args->proto_ver < LS_KEY_PROTOCOL_MAX ? args->proto_ver : LS_KEY_PROTOCOL_MAX;
     s->start_position = (struct ls_gtid){.seqno = LS_SEQNO_UNDEFINED};
     if (args->state_id != NULL) {

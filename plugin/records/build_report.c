@@ -2,6 +2,7 @@
 #include "plugin/records/build_report.h"
 
 #include "gcomm/core/entry.h"
+#include "wsrep/base/alloc.h"
 #include "wsrep/base/assert.h"
 #include "wsrep/base/cursor.h"
 
@@ -10,9 +11,8 @@
 void *ls_build_report_encode(const struct ls_build_report *r, size_t *size)
 {
     const size_t capacity = sizeof(*r) + r->note_size;
-    uint8_t *bytes = malloc(capacity);
+    uint8_t *bytes = ls_alloc_raw(capacity);
 
-    LS_ASSERT(bytes != NULL);
     struct ls_writer w = ls_writer_init(bytes, capacity);
     ls_put_u8(&w, LS_RECORD_KIND_BUILD);
     ls_put_u8(&w, (uint8_t)r->progress.part);

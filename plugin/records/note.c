@@ -1,7 +1,7 @@
 /* See note.h. */
 #include "plugin/records/note.h"
 
-#include "wsrep/base/assert.h"
+#include "wsrep/base/alloc.h"
 #include "wsrep/base/cursor.h"
 
 #include <stdio.h>
@@ -31,8 +31,7 @@ void *ls_note_make(const wsrep_key_t *keys, size_t count, uint8_t repeat, size_t
             room += keys[i].key_parts[k].len + 1;
         }
     }
-    uint8_t *note = malloc(room);
-    LS_ASSERT(note != NULL);
+    uint8_t *note = ls_alloc_raw(room);
     struct ls_writer w = ls_writer_init(note, room);
     ls_put_u8(&w, VERSION);
     ls_put_u8(&w, repeat);

@@ -3,7 +3,7 @@
 
 #include "plugin/records/old_formats.h"
 
-#include "wsrep/base/assert.h"
+#include "wsrep/base/alloc.h"
 #include "wsrep/writeset/writeset.h"
 
 #include <stdlib.h>
@@ -399,8 +399,7 @@ static void make_room(struct ls_ddls *all, int64_t applied)
     }
     all->count = kept;
     all->capacity = 2 * kept + 8;
-    all->at = realloc(all->at, all->capacity * sizeof(*all->at));
-    LS_ASSERT(all->at != NULL);
+    all->at = ls_resize(all->at, all->capacity * sizeof(*all->at));
 }
 
 /* After an SST from another cluster state a seqno can come a second time. */

@@ -2,6 +2,7 @@
 #include "plugin/records/survey.h"
 
 #include "gcomm/core/entry.h"
+#include "wsrep/base/alloc.h"
 #include "wsrep/base/assert.h"
 #include "wsrep/base/cursor.h"
 
@@ -12,9 +13,8 @@ void *ls_survey_encode(const struct ls_survey *s, size_t *size)
 {
     const char *query = s->query != NULL ? s->query : "";
     const size_t capacity = sizeof(*s) + strlen(query) + 1;
-    uint8_t *bytes = malloc(capacity);
+    uint8_t *bytes = ls_alloc_raw(capacity);
 
-    LS_ASSERT(bytes != NULL);
     struct ls_writer w = ls_writer_init(bytes, capacity);
     ls_put_u8(&w, LS_RECORD_KIND_SURVEY);
     ls_put_u8(&w, (uint8_t)s->kind);

@@ -1,15 +1,14 @@
 /* See edit.h. */
 #include "plugin/sql/edit.h"
 
-#include "wsrep/base/assert.h"
+#include "wsrep/base/alloc.h"
 
 #include <stdlib.h>
 #include <string.h>
 
 void ls_edit_append(struct ls_edit *c, const char *more, size_t len)
 {
-    c->text = realloc(c->text, c->len + len + 1);
-    LS_ASSERT(c->text != NULL);
+    c->text = ls_resize(c->text, c->len + len + 1);
     memcpy(c->text + c->len, more, len);
     c->len += len;
     c->text[c->len] = '\0';

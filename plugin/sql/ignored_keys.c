@@ -5,7 +5,7 @@
 #include "plugin/sql/edit.h"
 #include "plugin/sql/head.h"
 
-#include "wsrep/base/assert.h"
+#include "wsrep/base/alloc.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -84,8 +84,7 @@ static bool needs_index(const struct rewriting *r, const struct item *key)
 static void add_index(struct rewriting *r, const struct item *index)
 {
     if (r->count < INDEXES_MAX && index->columns.size > 0) {
-        r->indexes = realloc(r->indexes, (r->count + 1) * sizeof(*index));
-        LS_ASSERT(r->indexes != NULL);
+        r->indexes = ls_resize(r->indexes, (r->count + 1) * sizeof(*index));
         r->indexes[r->count++] = *index;
     }
 }

@@ -6,7 +6,7 @@
 #include "plugin/sql/edit.h"
 #include "plugin/sql/statement.h"
 
-#include "wsrep/base/assert.h"
+#include "wsrep/base/alloc.h"
 
 #include <ctype.h>
 #include <stdlib.h>
@@ -214,8 +214,7 @@ char *ls_sql_rewrite_default_role(const struct ls_sql_text *text, size_t *len)
         (is_plain(role, role_end) && is_plain(user, user_end) && is_plain(host, end))) {
         return NULL;
     }
-    char *copy = malloc(2 * text->len);
-    LS_ASSERT(copy != NULL);
+    char *copy = ls_alloc_raw(2 * text->len);
     char *at = ls_sql_quote(stpcpy(copy, "SET DEFAULT ROLE "), role, (size_t)(role_end - role));
     at = ls_sql_quote(stpcpy(at, " FOR "), user, (size_t)(user_end - user));
     *len = (size_t)(ls_sql_quote(stpcpy(at, "@"), host, (size_t)(end - host)) - copy);

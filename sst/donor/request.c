@@ -2,7 +2,7 @@
 #include "sst/donor/request.h"
 
 #include "wsrep/api/wsrep_api.h"
-#include "wsrep/base/assert.h"
+#include "wsrep/base/alloc.h"
 #include "wsrep/base/text.h"
 
 #include <stdlib.h>
@@ -36,9 +36,8 @@ bool ls_sst_request_encode(const struct ls_sst_request *r, struct ls_writer *w)
 void *ls_sst_request_make(const struct ls_sst_request *r, size_t *size)
 {
     *size = ls_sst_request_size(r);
-    void *buf = malloc(*size);
+    void *buf = ls_alloc_raw(*size);
 
-    LS_ASSERT(buf != NULL);
     struct ls_writer w = ls_writer_init(buf, *size);
     if (!ls_sst_request_encode(r, &w)) {
         free(buf);

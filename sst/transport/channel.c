@@ -1,6 +1,7 @@
 /* Numbers, keeps, acknowledges and resends the messages of an SST: see channel.h. */
 #include "sst/transport/channel.h"
 
+#include "wsrep/base/alloc.h"
 #include "wsrep/base/assert.h"
 #include "wsrep/base/cursor.h"
 
@@ -20,8 +21,7 @@ struct ls_channel_frame {
 
 void ls_channel_init(struct ls_channel *c, bool donor)
 {
-    *c = (struct ls_channel){.donor = donor, .in = malloc(INPUT_SIZE)};
-    LS_ASSERT(c->in != NULL);
+    *c = (struct ls_channel){.donor = donor, .in = ls_alloc_raw(INPUT_SIZE)};
 }
 
 static void drop_head(struct ls_channel *c)
@@ -72,9 +72,9 @@ void ls_channel_connect(struct ls_channel *c)
 
 void ls_channel_send(struct ls_channel *c, const struct ls_channel_message *m)
 {
-    struct ls_channel_frame *f = malloc(sizeof(*f) + LS_CHANNEL_HEAD_SIZE + m->size);
+    struct ls_channel_frame *f = ls_alloc_raw(sizeof(*f) + LS_CHANNEL_HEAD_SIZE + m->size);
 
-    LS_ASSERT(f != NULL && m->size <= LS_CHANNEL_PAYLOAD_MAX);
+    LS_ASSERT(m->size <= LS_CHANNEL_PAYLOAD_MAX);
     f->next = NULL;
     f->size = LS_CHANNEL_HEAD_SIZE + m->size;
     encode_head(c, m, f->bytes);

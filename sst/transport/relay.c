@@ -2,7 +2,7 @@
  * On the joiner, each stream gets a connection to the port that the script has announced. */
 #include "sst/transport/internal.h"
 
-#include "wsrep/base/assert.h"
+#include "wsrep/base/alloc.h"
 #include "wsrep/os/clock.h"
 
 #include <stdio.h>
@@ -100,9 +100,8 @@ static const struct ls_tcp_callbacks local_callbacks = {
 
 static struct local *add_local(struct ls_tunnel *t, struct ls_stream *stream)
 {
-    struct local *l = calloc(1, sizeof(*l));
+    struct local *l = ls_alloc(sizeof(*l));
 
-    LS_ASSERT(l != NULL);
     l->tunnel = t;
     l->stream = stream;
     l->reading = true;

@@ -1,6 +1,7 @@
 /* Follows wsrep_sst_mariabackup and wsrep_sst_rsync of MariaDB 10.11 and 11.8: see script.h. */
 #include "sst/transport/script.h"
 
+#include "wsrep/base/alloc.h"
 #include "wsrep/base/assert.h"
 #include "wsrep/os/file.h"
 
@@ -54,10 +55,10 @@ void *ls_script_redirect(const void *request, size_t size, const struct ls_scrip
                          const char *host, uint16_t port, size_t *new_size)
 {
     char host_port[HOST_PORT_SIZE];
-    char *out = malloc(size + sizeof(host_port));
+    char *out = ls_alloc_raw(size + sizeof(host_port));
     bool fits = ls_address_format(host, port, host_port, sizeof(host_port));
 
-    LS_ASSERT(out != NULL && fits);
+    LS_ASSERT(fits);
     size_t len = strlen(host_port);
     memcpy(out, request, parsed->begin);
     memcpy(out + parsed->begin, host_port, len + 1);

@@ -1,6 +1,7 @@
 /* Streams, their flow control and their compression: see session.h. */
 #include "sst/transport/session.h"
 
+#include "wsrep/base/alloc.h"
 #include "wsrep/base/assert.h"
 
 #include <stdlib.h>
@@ -24,8 +25,8 @@ void ls_session_init(struct ls_session *s, bool donor)
 {
     *s = (struct ls_session){.compressor = ZSTD_createCCtx(),
                              .decompressor = ZSTD_createDCtx(),
-                             .packed = malloc(LS_CHANNEL_PAYLOAD_MAX)};
-    LS_ASSERT(s->compressor != NULL && s->decompressor != NULL && s->packed != NULL);
+                             .packed = ls_alloc_raw(LS_CHANNEL_PAYLOAD_MAX)};
+    LS_ASSERT(s->compressor != NULL && s->decompressor != NULL);
     ZSTD_CCtx_setParameter(s->compressor, ZSTD_c_checksumFlag, 1);
     ls_channel_init(&s->channel, donor);
 }
@@ -82,8 +83,7 @@ static struct ls_stream *add_stream(struct ls_session *s)
     while (*link != NULL) {
         link = &(*link)->next;
     }
-    *link = calloc(1, sizeof(**link));
-    LS_ASSERT(*link != NULL);
+    *link = ls_alloc(sizeof(**link));
     (*link)->id = ++s->last_id;
     s->stream_count++;
     return *link;
@@ -164,8 +164,7 @@ static bool take_data(struct ls_stream *stream, const struct ls_channel_message 
         stream->held >= LS_SESSION_WINDOW + FRAME_MAX) {
         return false;
     }
-    struct ls_session_block *b = malloc(sizeof(*b) + m->size);
-    LS_ASSERT(b != NULL);
+    struct ls_session_block *b = ls_alloc_raw(sizeof(*b) + m->size);
     *b = (struct ls_session_block){.plain_size = (size_t)m->value, .size = m->size};
     memcpy(b->bytes, m->payload, m->size);
     *(stream->tail != NULL ? &stream->tail->next : &stream->head) = b;
@@ -242,8 +241,7 @@ static enum ls_rc unpack(struct ls_session *s, struct ls_stream *stream, struct 
     const struct ls_session_block *b = stream->head;
 
     if (stream->plain == NULL) {
-        stream->plain = malloc(LS_SESSION_BLOCK);
-        LS_ASSERT(stream->plain != NULL);
+        stream->plain = ls_alloc_raw(LS_SESSION_BLOCK);
     }
     size_t n =
         ZSTD_decompressDCtx(s->decompressor, stream->plain, b->plain_size, b->bytes, b->size);

@@ -4,7 +4,7 @@
  * other failure of its donor. */
 #include "sst/transport/internal.h"
 
-#include "wsrep/base/assert.h"
+#include "wsrep/base/alloc.h"
 #include "wsrep/base/logger.h"
 #include "wsrep/os/clock.h"
 
@@ -332,9 +332,8 @@ static enum ls_rc create_loop(struct ls_tunnel *t, struct ls_error *err)
 enum ls_rc ls_tunnel_create(const struct ls_tunnel_options *opt, struct ls_tunnel **out,
                             struct ls_address *listening, struct ls_error *err)
 {
-    struct ls_tunnel *t = calloc(1, sizeof(*t));
+    struct ls_tunnel *t = ls_alloc(sizeof(*t));
 
-    LS_ASSERT(t != NULL);
     t->opt = *opt;
     t->down_us = t->dial_us = ls_clock_us();
     snprintf(t->why, sizeof(t->why), "no answer");

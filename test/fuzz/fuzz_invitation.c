@@ -2,6 +2,7 @@
 #include "gcomm/options/cluster_url.h"
 #include "plugin/ctl/cli/text.h"
 #include "plugin/ctl/host/invitation.h"
+#include "wsrep/base/alloc.h"
 #include "wsrep/base/assert.h"
 #include "wsrep/base/hash.h"
 
@@ -92,7 +93,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
         read_invitation("");
         return 0;
     }
-    char *text = memcpy(ls_ctl_alloc(size + 1), data, size);
+    char *text = memcpy(ls_alloc(size + 1), data, size);
 
     read_invitation(text);
     read_as_fields(data, size);

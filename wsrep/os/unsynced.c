@@ -1,6 +1,7 @@
 /* Keeps a short list of what has changed, and works it off at each sync. */
 #include "wsrep/os/unsynced.h"
 
+#include "wsrep/base/alloc.h"
 #include "wsrep/base/assert.h"
 #include "wsrep/base/logger.h"
 #include "wsrep/base/text.h"
@@ -185,8 +186,7 @@ static const char *watch_subdir(struct ls_unsynced *u, const char *name)
     if (watch < 0 && errno != ENOENT) {
         go_blind(u, path, errno);
     }
-    u->subdirs = realloc(u->subdirs, (u->subdir_count + 1) * sizeof(*u->subdirs));
-    LS_ASSERT(u->subdirs != NULL);
+    u->subdirs = ls_resize(u->subdirs, (u->subdir_count + 1) * sizeof(*u->subdirs));
     u->subdirs[u->subdir_count++] = (struct subdir){watch, path};
     return path;
 }
@@ -332,11 +332,9 @@ enum ls_rc ls_unsynced_sync(struct ls_unsynced *u, enum ls_unsynced_scope scope,
 
 struct ls_unsynced *ls_unsynced_watch(const char *dir, bool (*skips)(const char *name))
 {
-    struct ls_unsynced *u = calloc(1, sizeof(*u));
+    struct ls_unsynced *u = ls_alloc(sizeof(*u));
 
-    LS_ASSERT(u != NULL);
-    u->dir = strdup(dir);
-    LS_ASSERT(u->dir != NULL);
+    u->dir = ls_strdup(dir);
     u->skips = skips;
     ls_mutex_init(&u->pending_lock);
     ls_mutex_init(&u->sync_lock);

@@ -5,6 +5,7 @@
 #include "plugin/ctl/cli/login_options.h"
 #include "plugin/ctl/cli/option_file.h"
 #include "plugin/ctl/cli/output.h"
+#include "wsrep/base/alloc.h"
 #include "wsrep/base/options.h"
 #include "wsrep/base/text.h"
 
@@ -75,7 +76,7 @@ bool ls_ctl_in_family(const struct ls_ctl_command *command, const char *word)
 
 static void append(struct ls_ctl_list *list, const char *item)
 {
-    list->items = ls_ctl_grow(list->items, list->count + 1, sizeof(*list->items));
+    list->items = ls_resize_array(list->items, list->count + 1, sizeof(*list->items));
     list->items[list->count++] = item;
 }
 
@@ -520,7 +521,7 @@ enum ls_ctl_exit ls_ctl_parse(int argc, char **argv, struct ls_ctl_invocation *o
     enum ls_ctl_exit code;
 
     *out = (struct ls_ctl_invocation){0};
-    p.given = ls_ctl_alloc((size_t)argc * sizeof(*p.given));
+    p.given = ls_alloc((size_t)argc * sizeof(*p.given));
     code = take_words(&p);
     code = code != LS_CTL_OK ? code : store_given(&p, false);
     out->help = help;

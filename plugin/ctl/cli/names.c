@@ -4,6 +4,7 @@
 #include "plugin/ctl/cli/text.h"
 
 #include "plugin/sql/lexer.h"
+#include "wsrep/base/alloc.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -22,7 +23,7 @@ char *ls_ctl_take_name(const char **cursor)
     if (t.unclosed || t.size == strlen("``")) {
         return NULL;
     }
-    char *name = ls_ctl_alloc(t.size);
+    char *name = ls_alloc(t.size);
     (void)ls_lexer_unquote(&t, name, t.size);
     *cursor += t.size;
     return name;

@@ -5,6 +5,7 @@
 #include "plugin/ctl/cli/server_version.h"
 #include "plugin/ctl/cli/text.h"
 #include "plugin/ctl/os/input.h"
+#include "wsrep/base/alloc.h"
 #include "wsrep/base/options.h"
 #include "wsrep/base/text.h"
 #include "wsrep/os/file.h"
@@ -185,7 +186,7 @@ static enum ls_rc load(const char *path, char **text, size_t *size, struct ls_er
 
     if (kept != NULL) {
         *size = json_string_length(kept);
-        *text = memcpy(ls_ctl_alloc(*size + 1), json_string_value(kept), *size);
+        *text = memcpy(ls_alloc(*size + 1), json_string_value(kept), *size);
         return LS_OK;
     }
     rc = ls_service_read_input(path, MAX_FILE_BYTES, text, size, err);

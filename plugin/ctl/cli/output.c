@@ -3,6 +3,7 @@
 
 #include "plugin/ctl/cli/interrupt.h"
 #include "plugin/ctl/os/terminal.h"
+#include "wsrep/base/alloc.h"
 #include "wsrep/base/text.h"
 #include "wsrep/os/clock.h"
 
@@ -214,7 +215,7 @@ struct ls_ctl_table {
 
 void ls_ctl_cell(struct ls_ctl_table *t, enum ls_ctl_style style, const char *fmt, ...)
 {
-    t->cells = ls_ctl_grow(t->cells, t->count + 1, sizeof(*t->cells));
+    t->cells = ls_resize_array(t->cells, t->count + 1, sizeof(*t->cells));
     t->cells[t->count].style = style;
     FORMAT_SAFE(t->cells[t->count].text, fmt);
     t->count++;
@@ -222,7 +223,7 @@ void ls_ctl_cell(struct ls_ctl_table *t, enum ls_ctl_style style, const char *fm
 
 struct ls_ctl_table *ls_ctl_table_new(const char *headings)
 {
-    struct ls_ctl_table *t = ls_ctl_alloc(sizeof(*t));
+    struct ls_ctl_table *t = ls_alloc(sizeof(*t));
 
     do {
         size_t size;

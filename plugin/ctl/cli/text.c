@@ -2,6 +2,7 @@
 #include "plugin/ctl/cli/text.h"
 
 #include "plugin/ctl/cli/command.h"
+#include "wsrep/base/alloc.h"
 #include "wsrep/base/assert.h"
 #include "wsrep/base/text.h"
 
@@ -11,32 +12,6 @@
 #include <stdlib.h>
 #include <string.h>
 #include <wchar.h>
-
-static _Noreturn void out_of_memory(void)
-{
-    fputs("lockstepctl: out of memory\n", stderr);
-    _Exit(LS_CTL_FAILED);
-}
-
-void *ls_ctl_alloc(size_t size)
-{
-    void *p = calloc(1, size > 0 ? size : 1);
-
-    if (p == NULL) {
-        out_of_memory();
-    }
-    return p;
-}
-
-void *ls_ctl_grow(void *array, size_t count, size_t size)
-{
-    void *p = reallocarray(array, count > 0 ? count : 1, size);
-
-    if (p == NULL) {
-        out_of_memory();
-    }
-    return p;
-}
 
 char *ls_ctl_format(const char *fmt, ...)
 {
@@ -54,7 +29,7 @@ static char *reserve(struct ls_ctl_buf *b, size_t more)
 {
     if (b->text == NULL || b->size + more >= b->capacity) {
         b->capacity = 2 * (b->size + more) + 32;
-        b->text = ls_ctl_grow(b->text, b->capacity, 1);
+        b->text = ls_resize_array(b->text, b->capacity, 1);
     }
     return b->text + b->size;
 }
@@ -75,9 +50,7 @@ void ls_ctl_buf_vadd(struct ls_ctl_buf *b, const char *fmt, va_list args)
     char *text;
     int size = vasprintf(&text, fmt, args);
 
-    if (size < 0) {
-        out_of_memory();
-    }
+    LS_ASSERT(size >= 0);
     ls_ctl_buf_bytes(b, text, (size_t)size);
     free(text);
 }

@@ -1,4 +1,4 @@
-/* Strings for lockstepctl. Allocation never fails here: the program exits instead. */
+/* Strings for lockstepctl. Allocation never fails here: the program aborts instead. */
 #ifndef LS_CTL_CLI_TEXT_H
 #define LS_CTL_CLI_TEXT_H
 
@@ -12,8 +12,6 @@
 
 #define LS_CTL_PRINTF(fmt, first) __attribute__((format(printf, fmt, first)))
 
-void *ls_ctl_alloc(size_t size) __attribute__((returns_nonnull)); /* zeroed */
-void *ls_ctl_grow(void *array, size_t count, size_t size) __attribute__((returns_nonnull));
 char *ls_ctl_format(const char *fmt, ...) LS_CTL_PRINTF(1, 2); /* for free() */
 
 /* A growing string; {0} is empty. text is NULL until the first addition. */

@@ -3,6 +3,7 @@
 
 #include "plugin/binlog/base64.h"
 #include "plugin/binlog/write.h"
+#include "wsrep/base/alloc.h"
 
 #include <stdlib.h>
 #include <strings.h>
@@ -20,7 +21,7 @@ static bool send_halves(struct ls_ctl_node *n, char *text)
 
 static bool send_bytes(struct ls_ctl_node *n, const void *events, size_t size)
 {
-    LS_AUTO char *text = ls_ctl_alloc(LS_BASE64_SIZE(size));
+    LS_AUTO char *text = ls_alloc(LS_BASE64_SIZE(size));
     bool fits = (int64_t)size < ls_ctl_json_number(n->variables, "max_allowed_packet", 0) / 2;
 
     (void)ls_base64_encode(text, events, size);

@@ -7,6 +7,7 @@
 #include "plugin/ctl/cluster/login.h"
 #include "plugin/ctl/cluster/members.h"
 #include "plugin/ctl/os/host.h"
+#include "wsrep/base/alloc.h"
 #include "wsrep/base/text.h"
 #include "wsrep/os/address.h"
 #include "wsrep/os/listen.h"
@@ -39,7 +40,7 @@ static void *run_job(void *arg)
 
 static void in_parallel(struct ls_ctl_cluster *c, bool connected_only, node_fn *fn, void *ctx)
 {
-    LS_AUTO struct job *jobs = ls_ctl_alloc(c->count * sizeof(*jobs));
+    LS_AUTO struct job *jobs = ls_alloc(c->count * sizeof(*jobs));
 
     for (size_t i = 0; i < c->count; i++) {
         if (connected_only && c->nodes[i]->mysql == NULL) {
@@ -65,7 +66,7 @@ void ls_ctl_cluster_each(struct ls_ctl_cluster *c, node_fn *fn, void *ctx)
 
 static void append(struct ls_ctl_cluster *c, struct ls_ctl_node *n)
 {
-    c->nodes = ls_ctl_grow(c->nodes, c->count + 1, sizeof(*c->nodes));
+    c->nodes = ls_resize_array(c->nodes, c->count + 1, sizeof(*c->nodes));
     c->nodes[c->count++] = n;
 }
 
@@ -149,7 +150,7 @@ static void add_configured(struct ls_ctl_cluster *c)
 {
     LS_AUTO char *url = ls_ctl_server_setting("wsrep-cluster-address");
     LS_AUTO char *port = ls_ctl_server_setting("port");
-    LS_AUTO struct ls_cluster_url *parsed = ls_ctl_alloc(sizeof(*parsed));
+    LS_AUTO struct ls_cluster_url *parsed = ls_alloc(sizeof(*parsed));
     long number = port != NULL ? strtol(port, NULL, 10) : 0;
     uint16_t sql_port = number > 0 && number <= UINT16_MAX ? (uint16_t)number : ls_ctl_login_port();
     bool valid = url != NULL && ls_cluster_url_parse(url, parsed, NULL) == LS_OK;

@@ -4,6 +4,7 @@
 #include "plugin/ctl/cluster/facts.h"
 #include "plugin/problems/jobs.h"
 #include "plugin/records/job.h"
+#include "wsrep/base/alloc.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -128,7 +129,7 @@ int64_t ls_ctl_job_number(const struct ls_ctl_node *n, const char *name, const c
 
 json_t *ls_ctl_jobs(const struct ls_ctl_cluster *c, const struct ls_ctl_node *witness)
 {
-    LS_AUTO struct ls_facts *nodes = ls_ctl_alloc((c->count + 1) * sizeof(*nodes));
+    LS_AUTO struct ls_facts *nodes = ls_alloc((c->count + 1) * sizeof(*nodes));
     size_t count = 0;
 
     for (size_t i = 0; witness != NULL && i < c->count; i++) {

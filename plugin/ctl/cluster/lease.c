@@ -3,6 +3,7 @@
 
 #include "plugin/ctl/cli/interrupt.h"
 #include "plugin/ctl/cluster/jobs.h"
+#include "wsrep/base/alloc.h"
 #include "wsrep/os/clock.h"
 #include "wsrep/os/listen.h"
 #include "wsrep/os/thread.h"
@@ -88,7 +89,7 @@ static bool begin(struct ls_ctl_node *n, atomic_bool *lost)
     if (n->lease != NULL) {
         return true;
     }
-    struct ls_ctl_lease *l = ls_ctl_alloc(sizeof(*l));
+    struct ls_ctl_lease *l = ls_alloc(sizeof(*l));
     l->mysql = n->mysql;
     l->lost = lost != NULL ? lost : &l->own_lost;
     atomic_store(&l->renewed_us, sent_us);
@@ -180,15 +181,15 @@ static enum ls_rc take_on(struct ls_ctl_lock *lock, const char *name,
 enum ls_rc ls_ctl_lock_take(const char *name, struct ls_ctl_node *const *nodes, size_t count,
                             struct ls_ctl_lock **lock, struct ls_error *err)
 {
-    LS_AUTO struct ls_ctl_node **sorted = ls_ctl_alloc((count + 1) * sizeof(*sorted));
+    LS_AUTO struct ls_ctl_node **sorted = ls_alloc((count + 1) * sizeof(*sorted));
     enum ls_rc rc = LS_OK;
 
     for (size_t i = 0; i < count; i++) {
         sorted[i] = nodes[i];
     }
     qsort(sorted, count, sizeof(*sorted), by_uuid);
-    *lock = ls_ctl_alloc(sizeof(**lock));
-    (*lock)->sessions = ls_ctl_alloc((count + 1) * sizeof(*sorted));
+    *lock = ls_alloc(sizeof(**lock));
+    (*lock)->sessions = ls_alloc((count + 1) * sizeof(*sorted));
     for (size_t i = 0; i < count && rc == LS_OK; i++) {
         rc = take_on(*lock, name, sorted[i], err);
     }

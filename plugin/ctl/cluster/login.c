@@ -8,6 +8,7 @@
 #include "plugin/ctl/cluster/admin_login.h"
 #include "plugin/ctl/cluster/login_tls.h"
 #include "plugin/ctl/os/terminal.h"
+#include "wsrep/base/alloc.h"
 #include "wsrep/base/text.h"
 #include "wsrep/os/address.h"
 #include "wsrep/os/clock.h"
@@ -339,7 +340,7 @@ static void explain(struct ls_ctl_node *n, const char *error)
 
 bool ls_ctl_log_in(struct ls_ctl_node *n)
 {
-    struct attempt *a = ls_ctl_alloc(sizeof(*a));
+    struct attempt *a = ls_alloc(sizeof(*a));
     ls_thread thread;
 
     memcpy(a->address, n->address, sizeof(a->address));

@@ -2,6 +2,7 @@
 #include "plugin/ctl/cluster/members.h"
 
 #include "plugin/ctl/cluster/login.h"
+#include "wsrep/base/alloc.h"
 #include "wsrep/os/address.h"
 
 #include <stdio.h>
@@ -161,7 +162,7 @@ static struct ls_ctl_member parse(const json_t *row, bool missing)
 struct ls_ctl_members ls_ctl_members_take(json_t *rows, json_t *missing)
 {
     size_t present = json_array_size(rows), count = present + json_array_size(missing);
-    struct ls_ctl_members all = {ls_ctl_alloc((count + 1) * sizeof(*all.at)), count, rows};
+    struct ls_ctl_members all = {ls_alloc((count + 1) * sizeof(*all.at)), count, rows};
 
     json_array_extend(rows, missing);
     json_decref(missing);

@@ -9,6 +9,7 @@
 #include "plugin/ctl/cluster/lease.h"
 #include "plugin/ctl/cluster/login.h"
 #include "plugin/records/rotation.h"
+#include "wsrep/base/alloc.h"
 #include "wsrep/base/text.h"
 #include "wsrep/os/clock.h"
 #include "wsrep/service/status_reader.h"
@@ -27,7 +28,7 @@
 
 struct ls_ctl_node *ls_ctl_node_new(const char *address)
 {
-    struct ls_ctl_node *n = ls_ctl_alloc(sizeof(*n));
+    struct ls_ctl_node *n = ls_alloc(sizeof(*n));
 
     if (address != NULL) {
         ls_text_copy(n->address, sizeof(n->address), address);

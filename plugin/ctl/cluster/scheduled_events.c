@@ -5,6 +5,7 @@
 
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/cluster/members.h"
+#include "wsrep/base/alloc.h"
 
 #include <mysqld_error.h>
 #include <stdlib.h>
@@ -227,7 +228,7 @@ static void conclude_shared(json_t *findings, struct group *g, const struct ls_c
 
 json_t *ls_doctor_event_findings(const struct ls_ctl_cluster *c)
 {
-    json_t **rows = ls_ctl_alloc((c->count + 1) * sizeof(json_t *));
+    json_t **rows = ls_alloc((c->count + 1) * sizeof(json_t *));
     json_auto_t *events = json_object();
     json_t *findings = json_array(), *e;
     struct group several = {0}, none = {0}, unscheduled = {0}, unknown = {0}, shared = {0};

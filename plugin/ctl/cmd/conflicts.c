@@ -4,6 +4,7 @@
 #include "plugin/ctl/cluster/facts.h"
 #include "plugin/ctl/cluster/members.h"
 #include "plugin/ctl/os/terminal.h"
+#include "wsrep/base/alloc.h"
 #include "wsrep/os/clock.h"
 
 #include <inttypes.h>
@@ -144,7 +145,7 @@ static json_t *top(json_t *values)
 {
     size_t count = 0, i;
     LS_AUTO json_t **items =
-        ls_ctl_alloc((json_object_size(values) + json_array_size(values)) * sizeof(*items));
+        ls_alloc((json_object_size(values) + json_array_size(values)) * sizeof(*items));
     json_t *result = json_array(), *value;
     const char *key;
 
@@ -242,7 +243,7 @@ static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
     size_t i;
 
     ls_ctl_cluster_open(&c);
-    answers = ls_ctl_alloc(c.count * sizeof(*answers));
+    answers = ls_alloc(c.count * sizeof(*answers));
     ls_ctl_cluster_each(&c, fetch, answers);
     for (i = 0; i < c.count; i++) {
         if (answers[i] != NULL) {

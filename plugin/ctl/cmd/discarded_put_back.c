@@ -9,6 +9,7 @@
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/cluster/binlog_statement.h"
 #include "plugin/ctl/schema/foreign_keys.h"
+#include "wsrep/base/alloc.h"
 
 #include <inttypes.h>
 #include <mysqld_error.h>
@@ -438,7 +439,7 @@ static enum ls_ctl_exit put_back(struct put_back *b)
 
 static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
 {
-    LS_AUTO struct put_back *b = ls_ctl_alloc(sizeof(*b));
+    LS_AUTO struct put_back *b = ls_alloc(sizeof(*b));
     int64_t last = 0;
 
     if (!ls_seqnos_parse(arguments->items[0], &b->seqno, &last) || b->seqno != last) {

@@ -6,6 +6,7 @@
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/cluster/cluster.h"
 #include "plugin/ctl/cluster/facts.h"
+#include "wsrep/base/alloc.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -46,7 +47,7 @@ static enum ls_rc add_pair(struct request *r, const struct ls_options *known,
                             "pc.bootstrap is for one node. 'lockstepctl recover' chooses it");
     }
     r->has_setting = r->has_setting || (def->flags & LS_OPT_TRIGGER) == 0;
-    r->pairs = ls_ctl_grow(r->pairs, r->count + 1, sizeof(*r->pairs));
+    r->pairs = ls_resize_array(r->pairs, r->count + 1, sizeof(*r->pairs));
     r->pairs[r->count++] = *pair;
     return ls_options_check(known, pair->name, pair->value, LS_OPT_RUN, err) == LS_OK ? LS_OK
                                                                                       : LS_E_INVAL;

@@ -9,6 +9,7 @@
 #include "plugin/ctl/cluster/members.h"
 #include "plugin/ctl/compare/latch.h"
 #include "plugin/ctl/compare/waiters.h"
+#include "wsrep/base/alloc.h"
 #include "wsrep/os/clock.h"
 #include "wsrep/os/thread.h"
 
@@ -119,7 +120,7 @@ bool ls_verify_read_found(struct ls_verify_peer *p, void *sql)
 
 enum ls_rc ls_verify_lock(struct ls_verify *v, const char *name, struct ls_error *err)
 {
-    LS_AUTO struct ls_ctl_node **nodes = ls_ctl_alloc((v->count + 1) * sizeof(*nodes));
+    LS_AUTO struct ls_ctl_node **nodes = ls_alloc((v->count + 1) * sizeof(*nodes));
 
     for (size_t i = 0; i < v->count; i++) {
         nodes[i] = v->peers[i].reader;
@@ -248,7 +249,7 @@ bool ls_verify_is_in_part(const struct ls_verify *v, const struct ls_verify_peer
 
 bool ls_verify_each(struct ls_verify *v, ls_verify_step *step, void *ctx)
 {
-    LS_AUTO struct job *jobs = ls_ctl_alloc((v->count + 1) * sizeof(*jobs));
+    LS_AUTO struct job *jobs = ls_alloc((v->count + 1) * sizeof(*jobs));
     size_t count = 0;
     bool ok = true;
 
@@ -410,7 +411,7 @@ void ls_verify_open(struct ls_verify *v)
         ls_ctl_cluster_open(&v->cluster);
         leave_out_missing(v);
     }
-    v->peers = ls_ctl_alloc((v->cluster.count + 1) * sizeof(*v->peers));
+    v->peers = ls_alloc((v->cluster.count + 1) * sizeof(*v->peers));
     LS_EACH_NODE (n, &v->cluster) {
         char *label = ls_doctor_label(&(struct ls_doctor){.cluster = &v->cluster}, n);
         LS_AUTO char *reason = obstacle(v, n);

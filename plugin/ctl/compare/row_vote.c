@@ -1,6 +1,7 @@
 /* See row_vote.h. */
 #include "plugin/ctl/compare/row_vote.h"
 
+#include "wsrep/base/alloc.h"
 #include "wsrep/base/text.h"
 
 #include <stdlib.h>
@@ -73,7 +74,7 @@ static void take_result(const struct ls_ctl_layout *t, const struct ls_repair_sh
     size_t first_value = 2 + 2 * t->key_count;
     MYSQL_ROW fields;
 
-    out->at = ls_ctl_grow(out->at, out->count + mysql_num_rows(result) + 1, sizeof(*out->at));
+    out->at = ls_resize_array(out->at, out->count + mysql_num_rows(result) + 1, sizeof(*out->at));
     while ((fields = mysql_fetch_row(result)) != NULL) {
         struct ls_repair_row *row = &out->at[out->count++];
 
@@ -83,8 +84,7 @@ static void take_result(const struct ls_ctl_layout *t, const struct ls_repair_sh
             size_t size = shape->read->count * sizeof(*row->sizes);
 
             row->values = fields + first_value;
-            row->sizes =
-                memcpy(ls_ctl_alloc(size), mysql_fetch_lengths(result) + first_value, size);
+            row->sizes = memcpy(ls_alloc(size), mysql_fetch_lengths(result) + first_value, size);
         }
     }
     out->results[out->result_count++] = result;
@@ -126,7 +126,7 @@ bool ls_repair_rows_read(struct ls_ctl_node *n, const struct ls_ctl_layout *t,
     MYSQL_RES *result;
 
     ls_repair_rows_free(out);
-    out->results = ls_ctl_alloc((conditions->count + 1) * sizeof(*out->results));
+    out->results = ls_alloc((conditions->count + 1) * sizeof(*out->results));
     add_select(&sql, t, shape);
     while (out->result_count < conditions->count &&
            (result = ls_ctl_query(n, "%s WHERE %s", sql.text,
@@ -223,7 +223,7 @@ static const struct ls_repair_row *advance(size_t peers, const struct ls_repair_
 void ls_repair_each_case(const struct ls_repair_voters *voters, const struct ls_repair_rows *rows,
                          void (*fn)(void *ctx, const struct ls_repair_case *c), void *ctx)
 {
-    LS_AUTO struct ls_repair_copy *copies = ls_ctl_alloc((voters->peers + 1) * sizeof(*copies));
+    LS_AUTO struct ls_repair_copy *copies = ls_alloc((voters->peers + 1) * sizeof(*copies));
     const struct ls_repair_row *row;
 
     while ((row = advance(voters->peers, rows, copies)) != NULL) {

@@ -15,6 +15,7 @@
 #include "plugin/ctl/compare/report.h"
 #include "plugin/ctl/compare/waiters.h"
 #include "plugin/ctl/schema/foreign_keys.h"
+#include "wsrep/base/alloc.h"
 #include "wsrep/os/clock.h"
 
 #include <mysqld_error.h>
@@ -68,7 +69,7 @@ static bool sums_agree(const struct ls_verify *v)
 
 static struct ls_ctl_sum *copy_sums(const struct ls_verify *v)
 {
-    struct ls_ctl_sum *sums = ls_ctl_alloc((v->count + 1) * sizeof(*sums));
+    struct ls_ctl_sum *sums = ls_alloc((v->count + 1) * sizeof(*sums));
 
     for (size_t i = 0; i < v->count; i++) {
         sums[i] = v->peers[i].sum;

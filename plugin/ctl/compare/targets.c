@@ -3,6 +3,7 @@
 
 #include "plugin/ctl/cli/names.h"
 #include "plugin/ctl/cli/output.h"
+#include "wsrep/base/alloc.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -10,7 +11,7 @@
 enum ls_ctl_exit ls_verify_targets_parse(const struct ls_ctl_list *arguments,
                                          struct ls_verify_targets *out)
 {
-    out->at = ls_ctl_alloc((arguments->count + 1) * sizeof(*out->at));
+    out->at = ls_alloc((arguments->count + 1) * sizeof(*out->at));
     out->count = arguments->count;
     for (size_t i = 0; i < arguments->count; i++) {
         out->at[i].argument = arguments->items[i];
@@ -84,8 +85,7 @@ bool ls_verify_excluded_get(const json_t *state, struct ls_verify_targets *out)
 {
     const json_t *list = json_object_get(state, "excluded");
 
-    *out =
-        (struct ls_verify_targets){ls_ctl_alloc((json_array_size(list) + 1) * sizeof(*out->at)), 0};
+    *out = (struct ls_verify_targets){ls_alloc((json_array_size(list) + 1) * sizeof(*out->at)), 0};
     LS_EACH_JSON (item, list) {
         struct ls_verify_target *t = &out->at[out->count];
 

@@ -4,6 +4,7 @@
 #include "plugin/ctl/cli/interrupt.h"
 #include "plugin/ctl/compare/align.h"
 #include "plugin/ctl/compare/latch.h"
+#include "wsrep/base/alloc.h"
 #include "wsrep/os/clock.h"
 #include "wsrep/os/thread.h"
 
@@ -82,8 +83,7 @@ static void *watch_node(void *arg)
 
 struct ls_verify_watch *ls_verify_watch_start(const struct ls_verify *v)
 {
-    struct ls_verify_watch *watch =
-        ls_ctl_alloc(sizeof(*watch) + v->count * sizeof(struct watcher));
+    struct ls_verify_watch *watch = ls_alloc(sizeof(*watch) + v->count * sizeof(struct watcher));
 
     watch->id = v->id;
     watch->count = v->count;

@@ -1,6 +1,8 @@
 /* See argv.h. */
 #include "plugin/ctl/host/argv.h"
 
+#include "wsrep/base/alloc.h"
+
 #include <stdlib.h>
 
 void ls_argv_add(struct ls_argv *a, const char *fmt, ...)
@@ -11,7 +13,7 @@ void ls_argv_add(struct ls_argv *a, const char *fmt, ...)
     va_start(args, fmt);
     ls_ctl_buf_vadd(&word, fmt, args);
     va_end(args);
-    a->items = ls_ctl_grow(a->items, a->count + 2, sizeof(*a->items));
+    a->items = ls_resize_array(a->items, a->count + 2, sizeof(*a->items));
     a->items[a->count++] = word.text;
     a->items[a->count] = NULL;
 }

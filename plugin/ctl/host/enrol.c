@@ -5,6 +5,7 @@
 #include "plugin/ctl/host/tls_files.h"
 #include "plugin/ctl/host/tls_trust.h"
 #include "plugin/ctl/os/pinned.h"
+#include "wsrep/base/alloc.h"
 #include "wsrep/base/text.h"
 #include "wsrep/os/clock.h"
 #include "wsrep/os/listen.h"
@@ -103,7 +104,7 @@ static enum ls_rc fill_request(const struct ls_invitation *in, const struct ls_s
 static enum ls_rc exchange(struct ls_pinned *c, const struct ls_enrol_request *r,
                            struct ls_enrol_answer *answer, struct ls_error *err)
 {
-    LS_AUTO uint8_t *bytes = ls_ctl_alloc(LS_SETUP_ANSWER_MAX);
+    LS_AUTO uint8_t *bytes = ls_alloc(LS_SETUP_ANSWER_MAX);
     size_t size;
     enum ls_rc rc = ls_pinned_send(c, bytes, ls_enrol_request_encode(r, bytes), err);
 
@@ -245,7 +246,7 @@ enum ls_enrol_status ls_setup_enrol_status(const struct ls_invitation *in,
                                            const struct ls_setup_ca *ca, const char *dir,
                                            struct ls_setup_member *m)
 {
-    LS_AUTO struct ls_enrol_answer *answer = ls_ctl_alloc(sizeof(*answer));
+    LS_AUTO struct ls_enrol_answer *answer = ls_alloc(sizeof(*answer));
     LS_AUTO char *cert = ls_ctl_tls_read(dir, LS_TLS_CERT, NULL);
     struct ls_key_lines lines;
     enum ls_enrol_status enrolment =

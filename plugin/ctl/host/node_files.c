@@ -17,6 +17,7 @@
 #include "sst/state/grastate.h"
 #include "sst/state/kept.h"
 #include "sst/state/recovery_marks.h"
+#include "wsrep/base/alloc.h"
 #include "wsrep/base/logger.h"
 #include "wsrep/os/file.h"
 
@@ -117,7 +118,7 @@ static void note_name(struct files *f, const struct ls_config *config)
 /* From the newest on: a node that has left is not in its last configuration. */
 static void find_name(struct files *f, struct ls_log *log)
 {
-    LS_AUTO struct ls_config *config = ls_ctl_alloc(sizeof(*config));
+    LS_AUTO struct ls_config *config = ls_alloc(sizeof(*config));
     struct ls_entry entry;
     const void *context;
     uint64_t base;
@@ -339,7 +340,7 @@ static json_t *members_json(const struct ls_config *config)
 static json_t *peer_addresses_json(const struct files *f)
 {
     const struct ls_start_peers at_home = {.met = f->identity.met};
-    LS_AUTO struct ls_config *known = ls_ctl_alloc(sizeof(*known));
+    LS_AUTO struct ls_config *known = ls_alloc(sizeof(*known));
     json_t *addresses = json_array();
 
     *known = f->config;
@@ -409,7 +410,7 @@ static json_t *position_json(const struct files *f, const char *datadir)
 
 json_t *ls_ctl_position_read(const char *datadir, struct ls_error *err)
 {
-    LS_AUTO struct files *f = ls_ctl_alloc(sizeof(*f));
+    LS_AUTO struct files *f = ls_alloc(sizeof(*f));
     json_t *position = NULL;
 
     f->problems = json_array();

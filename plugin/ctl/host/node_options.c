@@ -7,6 +7,7 @@
 #include "plugin/ctl/host/address_options.h"
 #include "plugin/ctl/host/option_edits.h"
 #include "plugin/ctl/host/tls_identity.h"
+#include "wsrep/base/alloc.h"
 #include "wsrep/base/hash.h"
 #include "wsrep/base/options.h"
 #include "wsrep/base/text.h"
@@ -327,7 +328,7 @@ void ls_setup_peers_add_members(struct ls_ctl_buf *peers, const struct ls_ctl_no
 
 static enum ls_rc add_url(struct ls_ctl_buf *peers, const char *text, struct ls_error *err)
 {
-    LS_AUTO struct ls_cluster_url *url = ls_ctl_alloc(sizeof(*url));
+    LS_AUTO struct ls_cluster_url *url = ls_alloc(sizeof(*url));
     enum ls_rc rc = ls_cluster_url_parse(text, url, err);
 
     for (size_t i = 0; rc == LS_OK && i < url->count; i++) {

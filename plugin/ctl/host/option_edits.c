@@ -2,6 +2,7 @@
 #include "plugin/ctl/host/option_edits.h"
 
 #include "plugin/ctl/os/edit.h"
+#include "wsrep/base/alloc.h"
 #include "wsrep/os/file.h"
 
 #include <stdlib.h>
@@ -19,7 +20,7 @@ struct ls_option_edit *ls_option_edits_at(struct ls_option_edits *edits, const c
             }
         }
     }
-    edits->items = ls_ctl_grow(edits->items, edits->count + 1, sizeof(*edits->items));
+    edits->items = ls_resize_array(edits->items, edits->count + 1, sizeof(*edits->items));
     edits->items[edits->count] =
         (struct ls_option_edit){.path = ls_ctl_format("%s", path), .line = line, .kept = true};
     return &edits->items[edits->count++];

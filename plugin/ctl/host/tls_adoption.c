@@ -11,6 +11,7 @@
 #include "plugin/ctl/host/tls_new_ca.h"
 #include "plugin/ctl/host/tls_use.h"
 #include "plugin/ctl/os/host.h"
+#include "wsrep/base/alloc.h"
 #include "wsrep/base/options.h"
 #include "wsrep/os/file.h"
 
@@ -228,7 +229,7 @@ bool ls_adopt_tls_is_half_way(const struct ls_ctl_node *n, const struct ls_setup
 {
     LS_AUTO char *text = ls_ctl_tls_read(LS_SETUP_NODE_TLS_DIR, LS_TLS_CA, NULL);
     struct ls_x509_list certs = ls_x509_split(text != NULL ? text : "");
-    LS_AUTO struct ls_tls_trust *trust = ls_ctl_alloc(sizeof(*trust));
+    LS_AUTO struct ls_tls_trust *trust = ls_alloc(sizeof(*trust));
 
     ls_tls_trust_read(n, trust);
     bool half_way =

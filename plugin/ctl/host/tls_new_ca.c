@@ -11,6 +11,7 @@
 #include "plugin/ctl/cluster/wait.h"
 #include "plugin/ctl/host/machine.h"
 #include "plugin/ctl/host/tls_files.h"
+#include "wsrep/base/alloc.h"
 #include "wsrep/os/file.h"
 
 #include <stdlib.h>
@@ -122,7 +123,7 @@ static enum ls_ctl_exit retire(struct ls_setup_local *l, const struct ls_setup_c
 
 enum ls_ctl_exit ls_setup_finish_replacing_ca(struct ls_setup_local *l)
 {
-    LS_AUTO struct ls_key_lines *more = ls_ctl_alloc(sizeof(*more));
+    LS_AUTO struct ls_key_lines *more = ls_alloc(sizeof(*more));
     LS_AUTO_BY(ls_setup_ca_free) struct ls_setup_ca next = {0};
     struct ls_error err;
     enum ls_ctl_exit code =
@@ -197,7 +198,7 @@ static enum ls_ctl_exit replace(struct ls_setup_local *l, bool ask, bool *replac
 
 enum ls_ctl_exit ls_setup_replace_ca(bool as_command)
 {
-    LS_AUTO struct ls_setup_local *l = ls_ctl_alloc(sizeof(*l));
+    LS_AUTO struct ls_setup_local *l = ls_alloc(sizeof(*l));
     enum ls_ctl_exit code = ls_setup_local_open(l);
     bool replaced = false;
 

@@ -7,6 +7,7 @@
 #include "plugin/ctl/host/tls_adoption.h"
 #include "plugin/ctl/host/tls_files.h"
 #include "plugin/ctl/host/tls_new_ca.h"
+#include "wsrep/base/alloc.h"
 
 #define DUE_DAYS (LS_SETUP_CERT_DAYS * 2 / 3) /* so a machine can be off for that long */
 
@@ -104,7 +105,7 @@ static enum ls_ctl_exit renew(struct ls_setup_local *l, bool only_if_due, json_t
 /* In an unfinished replacement, the CA's key and its certificate may not belong together. */
 enum ls_ctl_exit ls_tls_renew(bool only_if_due, json_t **result)
 {
-    LS_AUTO struct ls_setup_local *l = ls_ctl_alloc(sizeof(*l));
+    LS_AUTO struct ls_setup_local *l = ls_alloc(sizeof(*l));
     enum ls_ctl_exit code = ls_setup_local_open(l);
 
     if (code == LS_CTL_OK && ls_setup_is_replacing_ca()) {

@@ -5,6 +5,7 @@
 #include "plugin/ctl/cluster/members.h"
 #include "plugin/ctl/host/arbitrator.h"
 #include "plugin/records/arbitrator_keys.h"
+#include "wsrep/base/alloc.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -79,7 +80,7 @@ void ls_tls_trust_read(const struct ls_ctl_node *n, struct ls_tls_trust *out)
 
 void ls_tls_trust_read_arbitrator(struct ls_tls_trust *out)
 {
-    LS_AUTO struct ls_arbitrator_keys *a = ls_ctl_alloc(sizeof(*a));
+    LS_AUTO struct ls_arbitrator_keys *a = ls_alloc(sizeof(*a));
 
     *out = (struct ls_tls_trust){.current = ls_local_arbitrator_keys(a) && a->member};
     out->recorded = out->current && a->format >= LS_FORMAT_TRUST;

@@ -1,6 +1,8 @@
 /* Reads a table's columns and key, and writes the SQL that walks and checksums it by key range. */
 #include "plugin/ctl/schema/chunks.h"
 
+#include "wsrep/base/alloc.h"
+
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -80,7 +82,7 @@ bool ls_ctl_layout_read(struct ls_ctl_node *n, const char *db, const char *name,
         return false;
     }
     size_t count = json_array_size(parts);
-    t->key = ls_ctl_alloc((count + 1) * sizeof(*t->key));
+    t->key = ls_alloc((count + 1) * sizeof(*t->key));
     for (size_t from = 0, to; from < count && t->key_count == 0; from = to) {
         to = from + 1;
         while (to < count && !ls_ctl_json_is(json_array_get(parts, to), "Seq_in_index", "1")) {
@@ -190,7 +192,7 @@ void ls_ctl_bound_take(const struct ls_ctl_layout *t, MYSQL_ROW row, struct ls_c
     bool several = t->key_count > 1;
 
     b->count = t->key_count;
-    b->literals = ls_ctl_alloc(b->count * sizeof(*b->literals));
+    b->literals = ls_alloc(b->count * sizeof(*b->literals));
     for (size_t i = 0; i < b->count; i++) {
         b->literals[i] = ls_ctl_format("%s", row[2 * i] != NULL ? row[2 * i] : "NULL");
         ls_ctl_buf_add(&text, "%s%s", i > 0 ? ", " : "",

@@ -1,6 +1,8 @@
 /* See columns.h. */
 #include "plugin/ctl/schema/columns.h"
 
+#include "wsrep/base/alloc.h"
+
 #include <string.h>
 
 static struct ls_table_column parse(const json_t *row)
@@ -47,7 +49,7 @@ bool ls_columns_take(json_t *rows, struct ls_columns *out)
 {
     size_t count = json_array_size(rows);
 
-    *out = (struct ls_columns){ls_ctl_alloc((count + 1) * sizeof(*out->at)), count, rows};
+    *out = (struct ls_columns){ls_alloc((count + 1) * sizeof(*out->at)), count, rows};
     for (size_t i = 0; i < count; i++) {
         out->at[i] = parse(json_array_get(rows, i));
         out->at[i].all = out;

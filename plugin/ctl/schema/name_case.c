@@ -2,6 +2,7 @@
 #include "plugin/ctl/schema/name_case.h"
 
 #include "plugin/ctl/cli/option_file.h"
+#include "wsrep/base/alloc.h"
 
 #include <ctype.h>
 #include <stdlib.h>
@@ -18,7 +19,7 @@ static void note_setting(const struct ls_ctl_setting *s, void *ctx)
 
 struct ls_ctl_list ls_name_case_fold(const struct ls_ctl_list *patterns, struct ls_ctl_node *n)
 {
-    struct ls_ctl_list folded = {ls_ctl_alloc((patterns->count + 1) * sizeof(*folded.items)),
+    struct ls_ctl_list folded = {ls_alloc((patterns->count + 1) * sizeof(*folded.items)),
                                  patterns->count};
     bool folds = n->mysql != NULL && strcmp(ls_ctl_variable(n, SETTING), "1") == 0;
     struct ls_error ignored;

@@ -6,6 +6,7 @@
 #include "plugin/binlog/write.h"
 #include "plugin/ctl/cluster/binlog_statement.h"
 #include "plugin/ctl/schema/value_text.h"
+#include "wsrep/base/alloc.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -234,7 +235,7 @@ bool ls_repair_shape_read(struct ls_ctl_node *n, const struct ls_ctl_layout *t,
 {
     bool implicit_period = t->row_end != NULL;
 
-    *out = (struct ls_repair_shape){.read = ls_ctl_alloc(sizeof(*out->read))};
+    *out = (struct ls_repair_shape){.read = ls_alloc(sizeof(*out->read))};
     if (!ls_columns_read(n, t->db, t->name, &out->columns)) {
         return false;
     }
@@ -281,7 +282,7 @@ static bool add_value(struct ls_ctl_buf *b, const struct ls_column *c, const cha
 
 struct ls_ctl_buf *ls_repair_pieces_add(struct ls_repair_pieces *p)
 {
-    p->at = ls_ctl_grow(p->at, p->count + 1, sizeof(*p->at));
+    p->at = ls_resize_array(p->at, p->count + 1, sizeof(*p->at));
     p->at[p->count] = (struct ls_ctl_buf){0};
     return &p->at[p->count++];
 }

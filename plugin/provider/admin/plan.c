@@ -5,7 +5,7 @@
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/transparent/facts.h"
 
-#include "wsrep/base/assert.h"
+#include "wsrep/base/alloc.h"
 #include "wsrep/os/clock.h"
 
 #include <stdlib.h>
@@ -155,10 +155,9 @@ static enum ls_rc check_hooks(const struct ls_provider *p, const struct ls_membe
 static enum ls_rc check_members(struct ls_provider *p, struct ls_engine *e, struct ls_error *err)
 {
     const int64_t deadline_us = ls_clock_us() + PATIENCE_US / 2;
-    struct ls_member_reports *reports = malloc(sizeof(*reports));
+    struct ls_member_reports *reports = ls_alloc_raw(sizeof(*reports));
     enum ls_rc rc = LS_E_BUSY;
 
-    LS_ASSERT(reports != NULL);
     while (rc == LS_E_BUSY && ls_clock_us() < deadline_us) {
         ls_engine_get_reports(e, reports);
         ls_mutex_lock(&p->lock);

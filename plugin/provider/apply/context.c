@@ -1,16 +1,15 @@
 /* Creates and destroys the state in context.h. */
 #include "plugin/provider/apply/context.h"
 
-#include "wsrep/base/assert.h"
+#include "wsrep/base/alloc.h"
 
 #include <stdatomic.h>
 #include <stdlib.h>
 
 struct ls_apply_context *ls_apply_context_create(void)
 {
-    struct ls_apply_context *c = calloc(1, sizeof(*c));
+    struct ls_apply_context *c = ls_alloc(sizeof(*c));
 
-    LS_ASSERT(c != NULL);
     atomic_store(&c->votes.next, INT64_MAX);
     ls_mutex_init(&c->mismatch_files);
     ls_mutex_init(&c->snapshots.lock);

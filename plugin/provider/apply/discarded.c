@@ -9,7 +9,7 @@
 #include "plugin/records/entry.h"
 
 #include "sst/state/files.h"
-#include "wsrep/base/assert.h"
+#include "wsrep/base/alloc.h"
 #include "wsrep/base/logger.h"
 #include "wsrep/base/text.h"
 #include "wsrep/os/clock.h"
@@ -178,9 +178,8 @@ void ls_discarded_note_result(struct ls_provider *p, const struct ls_entry *e, i
     if (!has_answered(d, &s.record.commit, true) && find_suspect(d, seqno) == NULL &&
         !ls_discarded_list_is_dismissed(&d->list, &s.record.cluster, seqno) &&
         ls_discarded_list_find(&d->list, &s.record.cluster, seqno) == NULL) {
-        struct suspect *all = realloc(d->suspects, (d->suspect_count + 1) * sizeof(s));
+        struct suspect *all = ls_resize(d->suspects, (d->suspect_count + 1) * sizeof(s));
 
-        LS_ASSERT(all != NULL);
         all[d->suspect_count++] = s;
         d->suspects = all;
         ls_cond_signal(&d->changed);
@@ -462,9 +461,8 @@ static void load(struct ls_discarded *d)
 
 void ls_discarded_start(struct ls_provider *p, const char *dir)
 {
-    struct ls_discarded *d = calloc(1, sizeof(*d));
+    struct ls_discarded *d = ls_alloc(sizeof(*d));
 
-    LS_ASSERT(d != NULL);
     ls_mutex_init(&d->lock);
     ls_cond_init(&d->changed);
     ls_text_copy(d->dir, sizeof(d->dir), dir);

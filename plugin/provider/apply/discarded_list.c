@@ -3,7 +3,7 @@
  * "streamed", "node", "what", "time", "rows"}]}. A reader ignores other members. */
 #include "plugin/provider/apply/discarded_list.h"
 
-#include "wsrep/base/assert.h"
+#include "wsrep/base/alloc.h"
 #include "wsrep/base/text.h"
 
 #include <jansson.h>
@@ -42,8 +42,7 @@ bool ls_discarded_list_add(struct ls_discarded_list *l, const struct ls_discarde
         ls_discarded_list_find(l, &r->cluster, r->commit.seqno) != NULL) {
         return false;
     }
-    struct ls_discarded_record *at = realloc(l->at, (l->count + 1) * sizeof(*at));
-    LS_ASSERT(at != NULL);
+    struct ls_discarded_record *at = ls_resize(l->at, (l->count + 1) * sizeof(*at));
     size_t i = l->count++;
     for (; i > 0 && at[i - 1].commit.seqno > r->commit.seqno; i--) {
         at[i] = at[i - 1];

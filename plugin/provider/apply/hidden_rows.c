@@ -8,7 +8,7 @@
 
 #include "plugin/binlog/table_writes.h"
 #include "plugin/sql/rewrite.h"
-#include "wsrep/base/assert.h"
+#include "wsrep/base/alloc.h"
 #include "wsrep/base/logger.h"
 
 #include <stdio.h>
@@ -48,8 +48,7 @@ static bool add(struct ls_hidden_rows *h, uint64_t name)
             return false;
         }
     }
-    h->tables = realloc(h->tables, (h->count + 1) * sizeof(*h->tables));
-    LS_ASSERT(h->tables != NULL);
+    h->tables = ls_resize(h->tables, (h->count + 1) * sizeof(*h->tables));
     h->tables[h->count++] = name;
     return true;
 }

@@ -9,7 +9,7 @@
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/ordered.h"
 
-#include "wsrep/base/assert.h"
+#include "wsrep/base/alloc.h"
 #include "wsrep/base/logger.h"
 #include "wsrep/os/clock.h"
 #include "wsrep/os/process.h"
@@ -29,11 +29,10 @@ bool ls_reapply_covers(const struct ls_provider *p, int64_t seqno)
 /* A member reports calm_at only once it has caught up itself, and while it is consistent. */
 static bool is_applied_elsewhere(struct ls_provider *p, int64_t seqno)
 {
-    struct ls_member_reports *reports = calloc(1, sizeof(*reports));
+    struct ls_member_reports *reports = ls_alloc(sizeof(*reports));
     struct ls_engine *e = ls_node_use_engine(p);
     bool applied = false;
 
-    LS_ASSERT(reports != NULL);
     if (e != NULL) {
         ls_engine_get_reports(e, reports);
         ls_node_drop_engine(p);

@@ -13,6 +13,7 @@
 #include "plugin/provider/order/ballot.h"
 
 #include "sst/donor/request.h"
+#include "wsrep/base/alloc.h"
 #include "wsrep/base/assert.h"
 #include "wsrep/base/logger.h"
 #include "wsrep/os/clock.h"
@@ -86,8 +87,7 @@ static struct ls_voting *begin(struct ls_provider *p, int64_t seqno)
     }
     if (v == NULL && all->count == all->capacity) {
         all->capacity = all->capacity == 0 ? KEPT : 2 * all->capacity;
-        all->held = realloc(all->held, all->capacity * sizeof(*all->held));
-        LS_ASSERT(all->held != NULL);
+        all->held = ls_resize(all->held, all->capacity * sizeof(*all->held));
     }
     if (v == NULL) {
         v = &all->held[all->count++];

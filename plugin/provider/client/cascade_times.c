@@ -6,7 +6,7 @@
 #include "plugin/provider/order/trx.h"
 
 #include "plugin/binlog/statement_time.h"
-#include "wsrep/base/assert.h"
+#include "wsrep/base/alloc.h"
 #include "wsrep/os/spill.h"
 
 #include <stdlib.h>
@@ -29,8 +29,7 @@ void ls_cascade_times_note(struct ls_trx *trx)
     }
     if (rows->time_count == rows->time_capacity) {
         rows->time_capacity = rows->time_capacity == 0 ? 4 : 2 * rows->time_capacity;
-        rows->times = realloc(rows->times, rows->time_capacity * sizeof(time));
-        LS_ASSERT(rows->times != NULL);
+        rows->times = ls_resize(rows->times, rows->time_capacity * sizeof(time));
     }
     rows->times[rows->time_count++] = time;
 }

@@ -4,7 +4,7 @@
 
 #include "plugin/provider/mariadb/server/abi/server.h"
 
-#include "wsrep/base/assert.h"
+#include "wsrep/base/alloc.h"
 #include "wsrep/os/clock.h"
 
 #include <stdint.h>
@@ -79,8 +79,7 @@ static void make_room(struct ls_causal *c, size_t at)
 {
     if (c->count == c->capacity) {
         c->capacity = 2 * c->capacity + 16;
-        struct ls_causal_reader *grown = realloc(c->readers, c->capacity * sizeof(*grown));
-        LS_ASSERT(grown != NULL);
+        struct ls_causal_reader *grown = ls_resize(c->readers, c->capacity * sizeof(*grown));
         c->readers = grown;
     }
     memmove(c->readers + at + 1, c->readers + at, (c->count++ - at) * sizeof(*c->readers));

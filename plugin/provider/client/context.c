@@ -5,15 +5,14 @@
 #include "plugin/provider/client/conflicts.h"
 #include "plugin/provider/order/trx.h"
 
-#include "wsrep/base/assert.h"
+#include "wsrep/base/alloc.h"
 
 #include <stdlib.h>
 
 struct ls_client_context *ls_client_context_create(void)
 {
-    struct ls_client_context *c = calloc(1, sizeof(*c));
+    struct ls_client_context *c = ls_alloc(sizeof(*c));
 
-    LS_ASSERT(c != NULL);
     ls_trx_table_init(&c->trxs);
     ls_trx_table_init(&c->tois);
     ls_conflicts_init(&c->conflicts);

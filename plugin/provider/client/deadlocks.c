@@ -11,7 +11,7 @@
 #include "plugin/provider/mariadb/server/schema/frm_file.h"
 #include "plugin/provider/node/node.h"
 
-#include "wsrep/base/assert.h"
+#include "wsrep/base/alloc.h"
 #include "wsrep/base/logger.h"
 #include "wsrep/os/clock.h"
 
@@ -211,9 +211,8 @@ static void *run(void *arg)
 
 struct ls_deadlocks *ls_deadlocks_start(struct ls_provider *p)
 {
-    struct ls_deadlocks *d = malloc(sizeof(*d));
+    struct ls_deadlocks *d = ls_alloc_raw(sizeof(*d));
 
-    LS_ASSERT(d != NULL);
     *d = (struct ls_deadlocks){.p = p, .watching = true};
     ls_mutex_init(&d->lock);
     ls_cond_init(&d->stop);

@@ -7,7 +7,7 @@
 #include "plugin/provider/node/node.h"
 
 #include "plugin/binlog/table_use.h"
-#include "wsrep/base/assert.h"
+#include "wsrep/base/alloc.h"
 #include "wsrep/base/logger.h"
 
 #include <stdio.h>
@@ -38,8 +38,7 @@ static void collect(void *arg, const struct ls_table_lock *lock)
     }
     snprintf(t.db, sizeof(t.db), "%s", lock->db);
     snprintf(t.name, sizeof(t.name), "%s", lock->table);
-    all->at = realloc(all->at, (all->count + 1) * sizeof(t));
-    LS_ASSERT(all->at != NULL);
+    all->at = ls_resize(all->at, (all->count + 1) * sizeof(t));
     all->at[all->count++] = t;
 }
 

@@ -14,7 +14,7 @@
 #include "plugin/provider/node/replica.h"
 
 #include "sst/state/recovery_marks.h"
-#include "wsrep/base/assert.h"
+#include "wsrep/base/alloc.h"
 #include "wsrep/base/logger.h"
 #include "wsrep/os/clock.h"
 
@@ -171,11 +171,10 @@ int64_t ls_change_idle_seqno(struct ls_provider *p)
 
 static int64_t read_reports(struct ls_provider *p, int64_t position)
 {
-    struct ls_member_reports *reports = calloc(1, sizeof(*reports));
+    struct ls_member_reports *reports = ls_alloc(sizeof(*reports));
     struct ls_engine *e = ls_node_use_engine(p);
     int64_t calm_at[LS_MAX_MEMBERS] = {0};
 
-    LS_ASSERT(reports != NULL);
     if (e != NULL) {
         ls_engine_get_reports(e, reports);
         ls_node_drop_engine(p);
@@ -648,10 +647,9 @@ static const char *follow(struct ls_provider *p, struct passage *g, bool again)
 
 bool ls_change_apply(struct ls_provider *p, const struct ls_change_turn *turn, bool again)
 {
-    struct passage *g = calloc(1, sizeof(*g));
+    struct passage *g = ls_alloc(sizeof(*g));
     const char *fault = NULL;
 
-    LS_ASSERT(g != NULL);
     g->turn = turn;
     if (ls_change_decode(turn->view->data, turn->view->data_size, &g->record)) {
         fault = follow(p, g, again);

@@ -7,7 +7,7 @@
 #include "plugin/provider/mariadb/server/schema/table_cache.h"
 #include "plugin/provider/order/monitor.h"
 
-#include "wsrep/base/assert.h"
+#include "wsrep/base/alloc.h"
 #include "wsrep/os/clock.h"
 #include "wsrep/os/thread.h"
 
@@ -371,9 +371,8 @@ static void *run_sweeper(void *arg)
 struct ls_guard *ls_guard_create(const atomic_bool *open, const _Atomic int64_t *delivered,
                                  const struct ls_monitor *applied)
 {
-    struct ls_guard *g = calloc(1, sizeof(*g));
+    struct ls_guard *g = ls_alloc(sizeof(*g));
 
-    LS_ASSERT(g != NULL);
     g->open = open;
     g->delivered = delivered;
     g->applied = applied;

@@ -6,7 +6,7 @@
 #include "plugin/provider/mariadb/server/locks/table_locks.h"
 #include "plugin/provider/mariadb/server/schema/definitions.h"
 
-#include "wsrep/base/assert.h"
+#include "wsrep/base/alloc.h"
 #include "wsrep/os/clock.h"
 #include "wsrep/os/file.h"
 #include "wsrep/os/thread.h"
@@ -183,9 +183,8 @@ enum ls_rc ls_table_watch_begin(struct ls_table_watch *w, const char *data_dir, 
                                 const struct ls_change_record *begin, struct ls_error *err)
 {
     struct subject s = subject_of(data_dir, begin);
-    uint8_t *bytes = malloc(FILE_MAX);
+    uint8_t *bytes = ls_alloc_raw(FILE_MAX);
 
-    LS_ASSERT(bytes != NULL);
     s.before = hash_file(&s);
     s.sees_locks = ls_table_locks_known();
     set_subject(w, &s);
@@ -232,9 +231,8 @@ enum ls_rc ls_table_watch_end(struct ls_table_watch *w, const char *dir, struct 
 
 struct ls_table_watch *ls_table_watch_create(void)
 {
-    struct ls_table_watch *w = calloc(1, sizeof(*w));
+    struct ls_table_watch *w = ls_alloc(sizeof(*w));
 
-    LS_ASSERT(w != NULL);
     ls_mutex_init(&w->lock);
     ls_cond_init(&w->changed);
     return w;

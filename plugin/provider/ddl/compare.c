@@ -10,7 +10,7 @@
 
 #include "plugin/records/note.h"
 #include "sst/state/recovery_marks.h"
-#include "wsrep/base/assert.h"
+#include "wsrep/base/alloc.h"
 #include "wsrep/base/logger.h"
 #include "wsrep/os/clock.h"
 
@@ -259,9 +259,8 @@ static void *run(void *arg)
 
 void ls_compare_start(struct ls_provider *p)
 {
-    struct ls_compare *s = p->apply->compare = calloc(1, sizeof(*s));
+    struct ls_compare *s = p->apply->compare = ls_alloc(sizeof(*s));
 
-    LS_ASSERT(s != NULL);
     ls_mutex_init(&s->lock);
     ls_cond_init(&s->changed);
     s->group = ls_difference_file_read(state_dir(p), &s->all);

@@ -6,7 +6,7 @@
 #include "plugin/provider/node/fatal.h"
 #include "plugin/provider/node/node.h"
 
-#include "wsrep/base/assert.h"
+#include "wsrep/base/alloc.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -65,8 +65,7 @@ struct ls_replacement *ls_replacements_open(struct ls_provider *p, const struct 
     if (!exists && !others) {
         return NULL;
     }
-    struct ls_replacement *r = calloc(1, sizeof(*r));
-    LS_ASSERT(r != NULL);
+    struct ls_replacement *r = ls_alloc(sizeof(*r));
     r->name = name != NULL ? *name : r->name;
     ls_ddl_mark_doubt(p);
     ls_mutex_lock(&p->lock);

@@ -9,7 +9,7 @@
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/order/trx.h"
 
-#include "wsrep/base/assert.h"
+#include "wsrep/base/alloc.h"
 #include "wsrep/base/text.h"
 #include "wsrep/os/clock.h"
 
@@ -77,8 +77,7 @@ static struct survey *add(struct ls_provider *p, const struct ls_survey *questio
                                   .id = question->id,
                                   .table = question->table,
                                   .key = ls_sorted_key(question->table.db, question->table.name),
-                                  .query = strdup(question->query)};
-        LS_ASSERT(oldest->query != NULL);
+                                  .query = ls_strdup(question->query)};
     }
     return oldest;
 }
@@ -396,9 +395,8 @@ bool ls_surveys_premise_holds(struct ls_provider *p, const struct ls_survey *pre
 
 void ls_surveys_start(struct ls_provider *p)
 {
-    struct ls_surveys *all = p->apply->surveys = calloc(1, sizeof(*all));
+    struct ls_surveys *all = p->apply->surveys = ls_alloc(sizeof(*all));
 
-    LS_ASSERT(all != NULL);
     ls_mutex_init(&all->lock);
     ls_cond_init(&all->changed);
     all->halted = true;

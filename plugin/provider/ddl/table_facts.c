@@ -8,7 +8,7 @@
 #include "plugin/sql/edit.h"
 #include "plugin/sql/rewrite.h"
 
-#include "wsrep/base/assert.h"
+#include "wsrep/base/alloc.h"
 #include "wsrep/base/text.h"
 
 #include <stdio.h>
@@ -33,8 +33,7 @@ static void note_column(void *ctx, const struct ls_own_row *row)
     if (ls_existing_rows_column(t, value(row, FIELD)) != NULL) { /* the query was repeated */
         return;
     }
-    t->columns = realloc(t->columns, (t->column_count + 1) * sizeof(*t->columns));
-    LS_ASSERT(t->columns != NULL);
+    t->columns = ls_resize(t->columns, (t->column_count + 1) * sizeof(*t->columns));
     struct ls_column_facts *c = &t->columns[t->column_count++];
     ls_text_copy(c->name, sizeof(c->name), value(row, FIELD));
     snprintf(c->type, sizeof(c->type), "%.*s", (int)strcspn(type, "( "), type);

@@ -1,16 +1,13 @@
 /* Creates, resets and destroys the state in context.h. */
 #include "plugin/provider/delivery/context.h"
 
-#include "wsrep/base/assert.h"
+#include "wsrep/base/alloc.h"
 
 #include <stdlib.h>
 
 struct ls_delivery_context *ls_delivery_context_create(void)
 {
-    struct ls_delivery_context *c = calloc(1, sizeof(*c));
-
-    LS_ASSERT(c != NULL);
-    return c;
+    return ls_alloc(sizeof(struct ls_delivery_context));
 }
 
 void ls_delivery_context_reset(struct ls_delivery_context *c)

@@ -22,6 +22,7 @@
 
 #include "certification/index/index.h"
 #include "sst/state/recovery_marks.h"
+#include "wsrep/base/alloc.h"
 #include "wsrep/base/assert.h"
 #include "wsrep/base/logger.h"
 #include "wsrep/base/text.h"
@@ -259,9 +260,9 @@ static void start_index(struct ls_provider *p, const struct ls_stream_event *ev,
 
 void ls_membership_connected(struct ls_provider *p, struct ls_stream_event *ev)
 {
-    struct ls_join *join = malloc(sizeof(*join));
+    struct ls_join *join = ls_alloc_raw(sizeof(*join));
 
-    LS_ASSERT(join != NULL && ev->config != NULL);
+    LS_ASSERT(ev->config != NULL);
     clear_outage_marks(p);
     join->bootstrap = ev->bootstrap;
     join->from_log = ev->from_log;

@@ -6,7 +6,7 @@
 #include "plugin/provider/mariadb/server/abi/server.h"
 #include "plugin/provider/node/node.h"
 
-#include "wsrep/base/assert.h"
+#include "wsrep/base/alloc.h"
 #include "wsrep/base/text.h"
 #include "wsrep/os/clock.h"
 
@@ -57,10 +57,9 @@ static bool read_abilities(const struct ls_member_reports *reports, const struct
 /* For free(). It is empty without a connection. */
 static struct ls_member_reports *read_reports(struct ls_provider *p)
 {
-    struct ls_member_reports *reports = calloc(1, sizeof(*reports));
+    struct ls_member_reports *reports = ls_alloc(sizeof(*reports));
     struct ls_engine *e = ls_node_use_engine(p);
 
-    LS_ASSERT(reports != NULL);
     if (e != NULL) {
         ls_engine_get_reports(e, reports);
         ls_node_drop_engine(p);

@@ -5,7 +5,7 @@
 #include "plugin/provider/mariadb/server/schema/changed_tables.h"
 #include "plugin/provider/mariadb/server/schema/fulltext_tables.h"
 
-#include "wsrep/base/assert.h"
+#include "wsrep/base/alloc.h"
 #include "wsrep/base/logger.h"
 #include "wsrep/os/file.h"
 #include "wsrep/os/thread.h"
@@ -41,8 +41,7 @@ static char shown[LS_FULLTEXT_REPAIR_SIZE];
 
 static void add_id(struct list *l, uint64_t id)
 {
-    l->ids = realloc(l->ids, (l->count + 1) * sizeof(*l->ids));
-    LS_ASSERT(l->ids != NULL);
+    l->ids = ls_resize(l->ids, (l->count + 1) * sizeof(*l->ids));
     l->ids[l->count++] = id;
 }
 
@@ -59,10 +58,9 @@ static bool has_id(const struct list *l, uint64_t id)
 static void save(void)
 {
     struct ls_error err = {0};
-    char *text = malloc(state.list.count * LINE_SIZE + 1);
+    char *text = ls_alloc_raw(state.list.count * LINE_SIZE + 1);
     size_t size = 0;
 
-    LS_ASSERT(text != NULL);
     for (size_t i = 0; i < state.list.count; i++) {
         size += (size_t)snprintf(text + size, LINE_SIZE, "%" PRIu64 "\n", state.list.ids[i]);
     }

@@ -6,7 +6,7 @@
 #include "plugin/provider/node/node.h"
 
 #include "sst/state/recovery_marks.h"
-#include "wsrep/base/assert.h"
+#include "wsrep/base/alloc.h"
 #include "wsrep/base/logger.h"
 #include "wsrep/os/clock.h"
 
@@ -130,8 +130,7 @@ void ls_source_position_bar(struct ls_server_gtid applied)
     ls_mutex_lock(&lock);
     struct ls_server_gtid *bar = find_bar(applied.domain);
     if (bar == NULL) {
-        state.bars = realloc(state.bars, (state.bar_count + 1) * sizeof(*state.bars));
-        LS_ASSERT(state.bars != NULL);
+        state.bars = ls_resize(state.bars, (state.bar_count + 1) * sizeof(*state.bars));
         bar = &state.bars[state.bar_count++];
     }
     *bar = applied;

@@ -1,6 +1,7 @@
 /* A ring of bits for the seqnos that passed early, and slots on which waiters sleep. */
 #include "plugin/provider/order/monitor.h"
 
+#include "wsrep/base/alloc.h"
 #include "wsrep/base/assert.h"
 
 #include <stdlib.h>
@@ -18,9 +19,7 @@ static struct ls_monitor_slot *slot_of(struct ls_monitor *o, int64_t number)
 
 static uint64_t *ring_alloc(uint64_t bits)
 {
-    uint64_t *ring = calloc(bits / 64, sizeof(*ring));
-    LS_ASSERT(ring != NULL);
-    return ring;
+    return ls_alloc_array(bits / 64, sizeof(uint64_t));
 }
 
 static bool ring_get(const struct ls_monitor *o, int64_t number)

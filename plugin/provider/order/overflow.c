@@ -2,6 +2,7 @@
  * this process's alone and is never synced, so a record can hold an address. */
 #include "plugin/provider/order/overflow.h"
 
+#include "wsrep/base/alloc.h"
 #include "wsrep/base/assert.h"
 #include "wsrep/base/hash.h"
 #include "wsrep/base/logger.h"
@@ -59,12 +60,10 @@ struct ls_overflow {
 
 struct ls_overflow *ls_overflow_create(const char *dir)
 {
-    struct ls_overflow *o = calloc(1, sizeof(*o));
+    struct ls_overflow *o = ls_alloc(sizeof(*o));
 
-    LS_ASSERT(o != NULL);
     ls_mutex_init(&o->lock);
-    o->dir = strdup(dir);
-    LS_ASSERT(o->dir != NULL);
+    o->dir = ls_strdup(dir);
     o->markers_end = &o->markers;
     o->fd = -1;
     return o;
@@ -113,9 +112,8 @@ void ls_overflow_destroy(struct ls_overflow *o)
 
 static struct block *block_create(struct ls_overflow *o)
 {
-    struct block *b = calloc(1, sizeof(*b));
+    struct block *b = ls_alloc(sizeof(*b));
 
-    LS_ASSERT(b != NULL);
     o->blocks++;
     return b;
 }
@@ -152,9 +150,8 @@ static void write_waiting(struct ls_overflow *o)
 
 static void push_marker(struct ls_overflow *o, bool is_pin, const struct ls_item *item)
 {
-    struct marker *m = malloc(sizeof(*m));
+    struct marker *m = ls_alloc_raw(sizeof(*m));
 
-    LS_ASSERT(m != NULL);
     *m = (struct marker){.before = o->pushed, .is_pin = is_pin, .item = *item};
     *o->markers_end = m;
     o->markers_end = &m->next;

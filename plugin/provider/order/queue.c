@@ -3,6 +3,7 @@
 
 #include "plugin/provider/order/overflow.h"
 
+#include "wsrep/base/alloc.h"
 #include "wsrep/base/assert.h"
 #include "wsrep/os/clock.h"
 
@@ -36,8 +37,7 @@ struct ls_handed {
 
 static struct ls_item_block *block_new(void)
 {
-    struct ls_item_block *b = malloc(sizeof(*b));
-    LS_ASSERT(b != NULL);
+    struct ls_item_block *b = ls_alloc_raw(sizeof(*b));
     b->next = NULL;
     return b;
 }
@@ -161,10 +161,9 @@ void ls_queue_put(struct ls_queue *q, const struct ls_item *item)
 
 bool ls_queue_hand(struct ls_queue *q, const struct ls_item *item)
 {
-    struct ls_handed *h = malloc(sizeof(*h));
+    struct ls_handed *h = ls_alloc_raw(sizeof(*h));
     struct ls_handed **link = &q->handed;
 
-    LS_ASSERT(h != NULL);
     h->item = *item;
     ls_mutex_lock(&q->lock);
     bool open = !q->closed;

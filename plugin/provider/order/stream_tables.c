@@ -1,7 +1,7 @@
 /* An array of uses, which is empty unless a stream writes a table without a primary key. */
 #include "plugin/provider/order/stream_tables.h"
 
-#include "wsrep/base/assert.h"
+#include "wsrep/base/alloc.h"
 
 #include <stdlib.h>
 
@@ -40,8 +40,7 @@ bool ls_stream_tables_acquire(struct ls_stream_tables *s, uint64_t trx_id,
         }
     }
     if (is_free && !is_held) {
-        s->uses = realloc(s->uses, (s->count + 1) * sizeof(*s->uses));
-        LS_ASSERT(s->uses != NULL);
+        s->uses = ls_resize(s->uses, (s->count + 1) * sizeof(*s->uses));
         s->uses[s->count++] = (struct ls_stream_table_use){trx_id, hash, scans};
     }
     ls_mutex_unlock(&s->lock);

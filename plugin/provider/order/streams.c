@@ -1,7 +1,7 @@
 /* The lists and waits of streams.h, under one lock. */
 #include "plugin/provider/order/streams.h"
 
-#include "wsrep/base/assert.h"
+#include "wsrep/base/alloc.h"
 
 #include <stdlib.h>
 
@@ -33,8 +33,7 @@ void ls_streams_rollback_sent(struct ls_streams *s, uint64_t trx_id)
     ls_mutex_lock(&s->lock);
     if (s->rollback_count == s->rollback_capacity) {
         s->rollback_capacity = 2 * s->rollback_capacity + 16;
-        s->rollbacks = realloc(s->rollbacks, s->rollback_capacity * sizeof(*s->rollbacks));
-        LS_ASSERT(s->rollbacks != NULL);
+        s->rollbacks = ls_resize(s->rollbacks, s->rollback_capacity * sizeof(*s->rollbacks));
     }
     s->rollbacks[s->rollback_count++] = trx_id;
     ls_mutex_unlock(&s->lock);
@@ -147,8 +146,7 @@ void ls_streams_statement(struct ls_streams *s, int64_t seqno, const struct ls_w
         }
         if (s->key_count == s->key_capacity) {
             s->key_capacity = 2 * s->key_capacity + 16;
-            s->keys = realloc(s->keys, s->key_capacity * sizeof(*s->keys));
-            LS_ASSERT(s->keys != NULL);
+            s->keys = ls_resize(s->keys, s->key_capacity * sizeof(*s->keys));
         }
         s->keys[s->key_count++] = (struct ls_statement_key){seqno, key.hash};
     }

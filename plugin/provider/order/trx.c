@@ -1,6 +1,7 @@
 /* The transition table of local transactions, and the sharded table that holds them. */
 #include "plugin/provider/order/trx.h"
 
+#include "wsrep/base/alloc.h"
 #include "wsrep/base/assert.h"
 
 #include <stdlib.h>
@@ -154,8 +155,7 @@ void ls_trx_rows_add_table(struct ls_trx_rows *rows, uint64_t name)
         return;
     }
     if (rows->table_count % step == 0) {
-        rows->tables = realloc(rows->tables, (rows->table_count + step) * sizeof(name));
-        LS_ASSERT(rows->tables != NULL);
+        rows->tables = ls_resize(rows->tables, (rows->table_count + step) * sizeof(name));
     }
     rows->tables[rows->table_count++] = name;
 }

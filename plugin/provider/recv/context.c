@@ -3,16 +3,15 @@
 
 #include "plugin/provider/mariadb/server/session/ready.h"
 
-#include "wsrep/base/assert.h"
+#include "wsrep/base/alloc.h"
 
 #include <stdatomic.h>
 #include <stdlib.h>
 
 struct ls_recv_context *ls_recv_context_create(int64_t position)
 {
-    struct ls_recv_context *c = calloc(1, sizeof(*c));
+    struct ls_recv_context *c = ls_alloc(sizeof(*c));
 
-    LS_ASSERT(c != NULL);
     ls_ready_init(&c->ready);
     atomic_store(&c->shown_position, -2);
     atomic_store(&c->transparent_since, -1);

@@ -4,7 +4,7 @@
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/recv/context.h"
 
-#include "wsrep/base/assert.h"
+#include "wsrep/base/alloc.h"
 #include "wsrep/os/clock.h"
 
 #include <stdlib.h>
@@ -79,8 +79,7 @@ static wsrep_view_info_t *with_member(wsrep_view_info_t *v, wsrep_uuid_t id)
             return v;
         }
     }
-    v = realloc(v, WSREP_VIEW_INFO_SIZE((size_t)v->memb_num + 1));
-    LS_ASSERT(v != NULL);
+    v = ls_resize(v, WSREP_VIEW_INFO_SIZE((size_t)v->memb_num + 1));
     v->members[v->memb_num++] = (wsrep_member_info_t){.id = id, .name = "placeholder"};
     return v;
 }

@@ -36,7 +36,7 @@
 
 #include "sst/state/exit_position.h"
 #include "sst/state/gvwstate.h"
-#include "wsrep/base/assert.h"
+#include "wsrep/base/alloc.h"
 #include "wsrep/base/logger.h"
 #include "wsrep/base/text.h"
 #include "wsrep/os/clock.h"
@@ -74,9 +74,8 @@ static void copy_for_shell(char *out, size_t size, const char *text, const char 
 static wsrep_view_info_t *make_view(struct ls_provider *p, const struct ls_config *c,
                                     wsrep_view_status_t status, int64_t seqno, bool mine)
 {
-    wsrep_view_info_t *v = calloc(1, WSREP_VIEW_INFO_SIZE(c->count));
+    wsrep_view_info_t *v = ls_alloc(WSREP_VIEW_INFO_SIZE(c->count));
 
-    LS_ASSERT(v != NULL);
     v->state_id.uuid = ls_uuid_to_wsrep(&c->group);
     v->state_id.seqno = seqno;
     v->view = status == WSREP_VIEW_PRIMARY ? c->view : -1;
@@ -436,9 +435,8 @@ void ls_views_wake_server(struct ls_provider *p, void *recv_ctx)
 {
     const struct ls_config *last = p->recv->last_view;
     int64_t position = ls_monitor_position(&p->apply_order);
-    struct ls_config *c = malloc(sizeof(*c));
+    struct ls_config *c = ls_alloc_raw(sizeof(*c));
 
-    LS_ASSERT(c != NULL);
     ls_mutex_lock(&p->lock);
     *c = last != NULL ? *last : p->cluster.config;
     bool streams = p->cluster.config.format >= LS_FORMAT_STREAMING;
@@ -569,9 +567,8 @@ void ls_views_nonprimary(struct ls_provider *p, void *recv_ctx, struct ls_item *
 
 void ls_views_cut_off(struct ls_provider *p, void *recv_ctx)
 {
-    struct ls_config *c = calloc(1, sizeof(*c));
+    struct ls_config *c = ls_alloc(sizeof(*c));
 
-    LS_ASSERT(c != NULL);
     ls_mutex_lock(&p->lock);
     const struct ls_member *me = ls_config_find(&p->cluster.config, &p->cluster.self);
     c->group = p->cluster.group;

@@ -7,7 +7,7 @@
 #include "plugin/provider/node/node.h"
 
 #include "sst/state/recovery_marks.h"
-#include "wsrep/base/assert.h"
+#include "wsrep/base/alloc.h"
 #include "wsrep/base/logger.h"
 #include "wsrep/base/text.h"
 #include "wsrep/os/clock.h"
@@ -209,9 +209,8 @@ static void *keep_saving(void *arg)
 
 void ls_jobs_start(struct ls_provider *p, const char *dir)
 {
-    struct ls_jobs *all = calloc(1, sizeof(*all));
+    struct ls_jobs *all = ls_alloc(sizeof(*all));
 
-    LS_ASSERT(all != NULL);
     ls_mutex_init(&all->lock);
     ls_cond_init(&all->changed);
     snprintf(all->path, sizeof(all->path), "%s/lockstep-jobs.dat", dir);

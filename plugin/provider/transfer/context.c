@@ -1,17 +1,14 @@
 /* Creates, resets and destroys the state in context.h. */
 #include "plugin/provider/transfer/context.h"
 
-#include "wsrep/base/assert.h"
+#include "wsrep/base/alloc.h"
 
 #include <stdio.h>
 #include <stdlib.h>
 
 struct ls_transfer_context *ls_transfer_context_create(void)
 {
-    struct ls_transfer_context *c = calloc(1, sizeof(*c));
-
-    LS_ASSERT(c != NULL);
-    return c;
+    return ls_alloc(sizeof(struct ls_transfer_context));
 }
 
 void ls_transfer_context_reset(struct ls_transfer_context *c, const char *donors)

@@ -6,7 +6,7 @@
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/transfer/donation.h"
 
-#include "wsrep/base/assert.h"
+#include "wsrep/base/alloc.h"
 #include "wsrep/base/logger.h"
 
 #include <stdlib.h>
@@ -63,9 +63,8 @@ void ls_deferred_check_joiners(struct ls_provider *p)
 
 void ls_deferred_follow(struct ls_provider *p, const struct ls_ws_view *view)
 {
-    struct ls_change_record *r = malloc(sizeof(*r));
+    struct ls_change_record *r = ls_alloc_raw(sizeof(*r));
 
-    LS_ASSERT(r != NULL);
     if (ls_change_decode(view->data, view->data_size, r)) {
         atomic_store(&p->change.delivering, !ls_change_is_end(r->kind));
     }

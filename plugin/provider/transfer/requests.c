@@ -7,6 +7,7 @@
 #include "plugin/provider/transfer/deferred.h"
 
 #include "sst/donor/donor.h"
+#include "wsrep/base/alloc.h"
 #include "wsrep/base/assert.h"
 #include "wsrep/base/logger.h"
 
@@ -144,9 +145,8 @@ void ls_requests_take_failure(struct ls_provider *p, uint64_t index,
 static void queue_donation(struct ls_provider *p, const struct ls_entry *e,
                            const struct ls_sst_request *r)
 {
-    struct ls_donation *d = malloc(sizeof(*d) + r->request_size);
+    struct ls_donation *d = ls_alloc_raw(sizeof(*d) + r->request_size);
 
-    LS_ASSERT(d != NULL);
     d->joiner = r->joiner;
     /* This thread alone writes the configuration. */
     d->joiner_incarnation = ls_config_find(&p->cluster.config, &r->joiner)->incarnation;

@@ -7,7 +7,7 @@
 #include "plugin/provider/transfer/context.h"
 #include "plugin/provider/transfer/watch.h"
 
-#include "wsrep/base/assert.h"
+#include "wsrep/base/alloc.h"
 #include "wsrep/base/logger.h"
 #include "wsrep/base/text.h"
 #include "wsrep/os/clock.h"
@@ -301,8 +301,7 @@ bool ls_transport_begin_donor(struct ls_provider *p, const struct ls_item *item,
         return false;
     }
     *size = d->size;
-    *request = malloc(d->size);
-    LS_ASSERT(*request != NULL);
+    *request = ls_alloc_raw(d->size);
     memcpy(*request, d->request, d->size);
     return true;
 }

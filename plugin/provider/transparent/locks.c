@@ -3,7 +3,7 @@
 
 #include "plugin/provider/mariadb/server/locks/lock_holders.h"
 
-#include "wsrep/base/assert.h"
+#include "wsrep/base/alloc.h"
 #include "wsrep/base/logger.h"
 
 #include <stdlib.h>
@@ -19,9 +19,8 @@ static void wake(void *ctx, uint64_t connection)
 
 void ls_locks_start(struct ls_provider *p)
 {
-    struct ls_locks *l = calloc(1, sizeof(*l));
+    struct ls_locks *l = ls_alloc(sizeof(*l));
 
-    LS_ASSERT(l != NULL);
     ls_mutex_init(&l->lock);
     ls_cond_init(&l->progressed);
     for (size_t i = 0; i < LS_LOCKS_CONDS; i++) {

@@ -3,7 +3,7 @@
 
 #include "plugin/provider/node/node.h"
 
-#include "wsrep/base/assert.h"
+#include "wsrep/base/alloc.h"
 #include "wsrep/writeset/writeset.h"
 
 #include <stdlib.h>
@@ -12,9 +12,8 @@
 
 struct ls_sequences *ls_sequences_create(void)
 {
-    struct ls_sequences *all = calloc(1, sizeof(*all));
+    struct ls_sequences *all = ls_alloc(sizeof(*all));
 
-    LS_ASSERT(all != NULL);
     ls_mutex_init(&all->lock);
     ls_cond_init(&all->changed);
     all->sweep_at = SLOTS_KEPT;
@@ -64,8 +63,7 @@ struct ls_sequence_slot *ls_sequences_slot(struct ls_provider *p, struct ls_hash
     if (all->count >= all->sweep_at && all->exchange.since == 0) {
         sweep(all, ls_monitor_position(&p->apply_order));
     }
-    slot = calloc(1, sizeof(*slot));
-    LS_ASSERT(slot != NULL);
+    slot = ls_alloc(sizeof(*slot));
     slot->name = name;
     ls_cond_init(&slot->changed);
     slot->next = *bucket;

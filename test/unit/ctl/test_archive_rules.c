@@ -1,6 +1,7 @@
 /* What a prune keeps, whose retention counts, and what an archive is found to lack. */
 #include "plugin/ctl/archive/health/audit.h"
 #include "plugin/ctl/archive/store/retention.h"
+#include "wsrep/base/alloc.h"
 
 #include <setjmp.h>
 #include <stdlib.h>
@@ -17,7 +18,7 @@
  * unfinished. */
 static struct ls_backups backups_of(const char *text)
 {
-    struct ls_backups list = {.items = ls_ctl_alloc(strlen(text) * sizeof(*list.items) + 1)};
+    struct ls_backups list = {.items = ls_alloc(strlen(text) * sizeof(*list.items) + 1)};
 
     for (char *end; *text != '\0'; text = end + strspn(end, "idux ")) {
         struct ls_backup *b = &list.items[list.count];

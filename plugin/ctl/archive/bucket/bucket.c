@@ -6,6 +6,7 @@
 #include "plugin/ctl/cli/arguments.h"
 #include "plugin/ctl/cli/interrupt.h"
 #include "plugin/ctl/cli/output.h"
+#include "wsrep/base/alloc.h"
 #include "wsrep/base/text.h"
 #include "wsrep/os/clock.h"
 #include "wsrep/os/file.h"
@@ -34,7 +35,7 @@ struct ls_bucket {
 
 void ls_listing_add(struct ls_listing *l, char *name, uint64_t size)
 {
-    l->items = ls_ctl_grow(l->items, l->count + 1, sizeof(*l->items));
+    l->items = ls_resize_array(l->items, l->count + 1, sizeof(*l->items));
     l->items[l->count].name = name;
     l->items[l->count++].size = size;
 }
@@ -102,7 +103,7 @@ static enum ls_rc set_up(struct ls_bucket *b, struct ls_error *err)
 
 enum ls_rc ls_bucket_open(const char *url, struct ls_bucket **out, struct ls_error *err)
 {
-    struct ls_bucket *b = ls_ctl_alloc(sizeof(*b));
+    struct ls_bucket *b = ls_alloc(sizeof(*b));
 
     b->url = ls_ctl_format("%s", url);
     for (size_t size = strlen(url);
@@ -124,7 +125,7 @@ enum ls_rc ls_bucket_open(const char *url, struct ls_bucket **out, struct ls_err
 
 struct ls_bucket *ls_bucket_clone(const struct ls_bucket *b)
 {
-    struct ls_bucket *copy = ls_ctl_alloc(sizeof(*copy));
+    struct ls_bucket *copy = ls_alloc(sizeof(*copy));
 
     *copy = (struct ls_bucket){.url = ls_ctl_format("%s", b->url),
                                .driver = b->driver->clone(b->driver),

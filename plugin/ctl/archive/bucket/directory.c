@@ -4,6 +4,7 @@
 #include "plugin/ctl/cli/text.h"
 #include "plugin/ctl/host/disk_space.h"
 #include "plugin/ctl/os/folder.h"
+#include "wsrep/base/alloc.h"
 #include "wsrep/os/clock.h"
 #include "wsrep/os/file.h"
 #include "wsrep/os/tree.h"
@@ -172,7 +173,7 @@ static enum ls_rc directory_list(struct ls_driver *d, const char *folder, const 
 
 static struct ls_driver *directory_clone(const struct ls_driver *d)
 {
-    struct directory *copy = ls_ctl_alloc(sizeof(*copy));
+    struct directory *copy = ls_alloc(sizeof(*copy));
 
     *copy = (struct directory){*d, ls_ctl_format("%s", ((const struct directory *)d)->top)};
     return &copy->driver;
@@ -189,7 +190,7 @@ enum ls_rc ls_directory_open(const char *place, struct ls_driver **out, struct l
     if (place[0] != '/') {
         return ls_error_set(err, LS_E_INVAL, "file:// must be followed by an absolute path");
     }
-    struct directory *d = ls_ctl_alloc(sizeof(*d));
+    struct directory *d = ls_alloc(sizeof(*d));
     d->driver = (struct ls_driver){.put = directory_put,
                                    .get = directory_get,
                                    .remove = directory_remove,

@@ -2,6 +2,7 @@
 #include "plugin/ctl/archive/bucket/envelope.h"
 
 #include "plugin/ctl/archive/bucket/bucket.h"
+#include "wsrep/base/alloc.h"
 #include "wsrep/os/cipher.h"
 
 #include <inttypes.h>
@@ -20,7 +21,7 @@ static uint8_t *make_room(struct ls_ctl_buf *b, size_t size)
 {
     if (b->capacity <= size) {
         ls_ctl_buf_free(b);
-        b->text = ls_ctl_grow(NULL, size + 1, 1);
+        b->text = ls_resize_array(NULL, size + 1, 1);
         b->capacity = size + 1;
     }
     b->size = 0;

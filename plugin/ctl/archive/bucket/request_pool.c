@@ -1,6 +1,7 @@
 /* See request_pool.h. */
 #include "plugin/ctl/archive/bucket/request_pool.h"
 
+#include "wsrep/base/alloc.h"
 #include "wsrep/base/text.h"
 #include "wsrep/os/clock.h"
 #include "wsrep/os/thread.h"
@@ -35,7 +36,7 @@ struct ls_pool {
 
 struct ls_pool *ls_pool_create(const struct ls_bucket *b)
 {
-    struct ls_pool *r = ls_ctl_alloc(sizeof(*r));
+    struct ls_pool *r = ls_alloc(sizeof(*r));
 
     ls_mutex_init(&r->mutex);
     ls_cond_init(&r->ended);

@@ -9,6 +9,7 @@
 #include "plugin/ctl/cli/moment.h"
 #include "plugin/ctl/os/date.h"
 #include "plugin/ctl/os/md5.h"
+#include "wsrep/base/alloc.h"
 #include "wsrep/base/text.h"
 #include "wsrep/os/cipher.h"
 #include "wsrep/os/clock.h"
@@ -403,7 +404,7 @@ static enum ls_rc s3_list(struct ls_driver *d, const char *folder, const char *a
 static struct ls_driver *s3_clone(const struct ls_driver *d)
 {
     const struct s3 *s = (const struct s3 *)d;
-    struct s3 *copy = ls_ctl_alloc(sizeof(*copy));
+    struct s3 *copy = ls_alloc(sizeof(*copy));
 
     *copy = (struct s3){.driver = *d,
                         .choice = s->choice,
@@ -535,7 +536,7 @@ enum ls_rc ls_s3_open(const char *place, const struct ls_bucket_choice *choice,
     if (curl_global_init(CURL_GLOBAL_DEFAULT) != CURLE_OK) {
         return ls_error_set(err, LS_E_NOMEM, "libcurl cannot be started");
     }
-    struct s3 *s = ls_ctl_alloc(sizeof(*s));
+    struct s3 *s = ls_alloc(sizeof(*s));
     s->driver = (struct ls_driver){.put = s3_put,
                                    .get = s3_get,
                                    .remove = s3_remove,

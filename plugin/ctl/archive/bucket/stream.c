@@ -3,6 +3,7 @@
 
 #include "plugin/ctl/cli/text.h"
 #include "plugin/ctl/host/disk_space.h"
+#include "wsrep/base/alloc.h"
 #include "wsrep/os/file.h"
 #include "wsrep/os/scratch.h"
 #include "wsrep/service/service.h"
@@ -37,7 +38,7 @@ static enum ls_rc spill(struct ls_stream_writer *w, struct ls_error *err)
     if (rc != LS_OK) {
         return ls_error_wrap(err, rc, "the store is too slow, and TMPDIR cannot buffer the upload");
     }
-    w->spilled = ls_ctl_grow(w->spilled, w->spilled_count + 1, sizeof(*w->spilled));
+    w->spilled = ls_resize_array(w->spilled, w->spilled_count + 1, sizeof(*w->spilled));
     w->spilled[w->spilled_count++] = w->parts++;
     w->part.size = 0;
     return LS_OK;
@@ -47,7 +48,7 @@ static enum ls_rc spill(struct ls_stream_writer *w, struct ls_error *err)
  */
 static enum ls_rc send_spilled(struct ls_stream_writer *w, struct ls_error *err)
 {
-    LS_AUTO_BUF struct ls_ctl_buf part = {.text = ls_ctl_alloc(LS_STREAM_PART_BYTES + 1),
+    LS_AUTO_BUF struct ls_ctl_buf part = {.text = ls_alloc(LS_STREAM_PART_BYTES + 1),
                                           .capacity = LS_STREAM_PART_BYTES + 1};
     size_t last = --w->spilled_count;
 

@@ -9,6 +9,7 @@
 #include "plugin/ctl/archive/store/timelines.h"
 #include "plugin/ctl/cli/moment.h"
 #include "plugin/ctl/cli/output.h"
+#include "wsrep/base/alloc.h"
 
 #include <stdlib.h>
 
@@ -31,7 +32,7 @@ static enum ls_rc open_timelines(struct ls_inventory *v, struct ls_error *err)
     int newest = ls_timeline_newest(v->store);
     enum ls_rc rc = LS_OK;
 
-    v->timelines = ls_ctl_alloc((size_t)(newest + 1) * sizeof(*v->timelines));
+    v->timelines = ls_alloc((size_t)(newest + 1) * sizeof(*v->timelines));
     for (int number = 1; rc == LS_OK && number <= newest; number++) {
         struct ls_inventory_timeline *t = &v->timelines[v->count];
         LS_AUTO char *dir = ls_timeline_dir(v->store, number);

@@ -5,6 +5,7 @@
 #include "plugin/ctl/cli/moment.h"
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/schema/value_text.h"
+#include "wsrep/base/alloc.h"
 
 #include <ctype.h>
 #include <inttypes.h>
@@ -377,7 +378,7 @@ static enum ls_rc print_rows(void *ctx, const struct ls_change *c, struct ls_err
         return LS_OK;
     }
     const struct ls_columns *columns = find_columns(l, map);
-    LS_AUTO struct ls_value *values = ls_ctl_alloc(2 * map->count * sizeof(*values));
+    LS_AUTO struct ls_value *values = ls_alloc(2 * map->count * sizeof(*values));
     while (ls_reader_left(&rows.rest) > 0 && (valid = next_row(&rows, map, values))) {
         const struct ls_value *after = rows.kind == LS_ROW_UPDATE ? values + map->count : values;
 

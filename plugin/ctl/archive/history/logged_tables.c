@@ -3,6 +3,7 @@
 
 #include "plugin/ctl/archive/log/changes.h"
 #include "plugin/sql/ddl_effect.h"
+#include "wsrep/base/alloc.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -38,7 +39,7 @@ static enum ls_rc collect(void *ctx, const struct ls_change *c, struct ls_error 
 
     if (c->event.type == LS_EVENT_QUERY) {
         ls_ctl_buf_bytes(&text, c->text, c->text_size);
-        s->statements = ls_ctl_grow(s->statements, s->count + 1, sizeof(*s->statements));
+        s->statements = ls_resize_array(s->statements, s->count + 1, sizeof(*s->statements));
         s->statements[s->count++] = (struct ls_later_statement){
             s->history.transaction.seqno, {text.text, text.size, ls_ctl_format("%s", c->db)}};
     }

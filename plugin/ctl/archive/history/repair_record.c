@@ -5,6 +5,7 @@
 #include "plugin/ctl/compare/rows.h"
 #include "plugin/ctl/compare/time_zone.h"
 #include "plugin/records/barrier.h"
+#include "wsrep/base/alloc.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -67,7 +68,7 @@ bool ls_repair_record_send(struct ls_ctl_node *n, const char *id, const struct l
     bool sent = true;
 
     most = most < PART_BYTES ? most : PART_BYTES;
-    LS_AUTO char *hex = ls_ctl_alloc(2 * most + 1);
+    LS_AUTO char *hex = ls_alloc(2 * most + 1);
     do {
         size_t size = record->size - at < most ? record->size - at : most;
 

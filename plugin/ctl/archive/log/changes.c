@@ -7,6 +7,7 @@
 #include "plugin/ctl/schema/sql_words.h"
 #include "plugin/sql/head.h"
 #include "plugin/sql/token.h"
+#include "wsrep/base/alloc.h"
 #include "wsrep/writeset/format.h"
 
 #include <inttypes.h>
@@ -61,7 +62,7 @@ static void reserve(struct walk *w, size_t size)
 {
     if (size > w->capacity) {
         w->capacity = size;
-        w->bytes = ls_ctl_grow(w->bytes, size, 1);
+        w->bytes = ls_resize_array(w->bytes, size, 1);
     }
 }
 
@@ -143,11 +144,11 @@ static enum ls_rc walk_events(struct walk *w, size_t left, struct ls_error *err)
 static enum ls_rc load_record(struct ls_log_reader *r, int64_t seqno, size_t size,
                               struct ls_change_record **out, struct ls_error *err)
 {
-    LS_AUTO uint8_t *bytes = ls_ctl_alloc(LS_CHANGE_RECORD_MAX);
+    LS_AUTO uint8_t *bytes = ls_alloc(LS_CHANGE_RECORD_MAX);
     enum ls_rc rc = size <= LS_CHANGE_RECORD_MAX ? ls_log_reader_read(r, bytes, size, err)
                                                  : malformed(seqno, err);
 
-    *out = ls_ctl_alloc(sizeof(**out));
+    *out = ls_alloc(sizeof(**out));
     return rc != LS_OK || ls_change_decode(bytes, size, *out) ? rc : malformed(seqno, err);
 }
 
@@ -226,7 +227,7 @@ static char *savepoint_name(const struct ls_transaction *t, const struct ls_quer
     if ((t->flags & LS_WS_ISOLATION) != 0 || q->len <= start || memcmp(q->text, verb, start) != 0) {
         return NULL;
     }
-    char *name = ls_ctl_alloc(q->len);
+    char *name = ls_alloc(q->len);
     (void)ls_sql_unquote(q->text + start, q->len - start, LS_SQL_BACKSLASH_PLAIN, name, q->len);
     return name;
 }
@@ -258,7 +259,7 @@ static void roll_back(struct survey *s, const char *name)
     while (t->dropped_count > 0 && t->dropped[t->dropped_count - 1].first >= span.first) {
         t->dropped_count--;
     }
-    t->dropped = ls_ctl_grow(t->dropped, t->dropped_count + 1, sizeof(*t->dropped));
+    t->dropped = ls_resize_array(t->dropped, t->dropped_count + 1, sizeof(*t->dropped));
     t->dropped[t->dropped_count++] = span;
 }
 
@@ -291,7 +292,7 @@ static enum ls_rc survey_event(struct walk *w, const struct ls_binlog_event *e,
         return e->type == LS_EVENT_QUERY ? malformed(s->t->seqno, err) : LS_OK;
     }
     if ((name = savepoint_name(s->t, &q, "SAVEPOINT ")) != NULL) {
-        s->savepoints = ls_ctl_grow(s->savepoints, s->count + 1, sizeof(*s->savepoints));
+        s->savepoints = ls_resize_array(s->savepoints, s->count + 1, sizeof(*s->savepoints));
         s->savepoints[s->count++] = (struct savepoint){name, w->number};
     } else if ((name = savepoint_name(s->t, &q, "ROLLBACK TO ")) != NULL) {
         roll_back(s, name);

@@ -9,6 +9,7 @@
 #include "plugin/records/facts.h"
 #include "plugin/records/lock.h"
 #include "plugin/records/note.h"
+#include "wsrep/base/alloc.h"
 #include "wsrep/base/text.h"
 #include "wsrep/os/clock.h"
 
@@ -100,7 +101,7 @@ static enum ls_rc start_at(struct ls_history *h, size_t part, int64_t after, str
 enum ls_rc ls_history_open(struct ls_history *h, const char *dir, const char *key_file,
                            struct ls_error *err)
 {
-    *h = (struct ls_history){.upto = INT64_MAX, .held = ls_ctl_alloc(sizeof(*h->held))};
+    *h = (struct ls_history){.upto = INT64_MAX, .held = ls_alloc(sizeof(*h->held))};
     enum ls_rc rc = ls_log_files_list(dir, key_file, &h->files, err);
 
     if (rc != LS_OK) {
@@ -278,7 +279,7 @@ static struct ls_history_stream *stream_of_held(struct ls_history *h)
     if (s != NULL) {
         drop_stream(h, s);
     }
-    h->streams = ls_ctl_grow(h->streams, h->stream_count + 1, sizeof(*h->streams));
+    h->streams = ls_resize_array(h->streams, h->stream_count + 1, sizeof(*h->streams));
     s = &h->streams[h->stream_count++];
     *s = (struct ls_history_stream){held->entry.sub.origin, held->header.trx_id, NULL, 0};
     return s;
@@ -289,7 +290,7 @@ static struct ls_history_stream *stream_of_held(struct ls_history *h)
 static enum ls_rc read_note(struct ls_history *h, struct ls_error *err)
 {
     struct ls_transaction *t = &h->transaction;
-    LS_AUTO uint8_t *payload = ls_ctl_alloc(h->held->entry.size);
+    LS_AUTO uint8_t *payload = ls_alloc(h->held->entry.size);
     struct ls_ws_view view;
     struct ls_survey premise;
     struct ls_entry e;
@@ -312,7 +313,7 @@ static enum ls_rc read_note(struct ls_history *h, struct ls_error *err)
     if (rc == LS_OK && t->fate == LS_FATE_DROPPED) {
         t->fate = LS_FATE_EXECUTED;
         t->ending = (struct ls_ending){0};
-        t->replacement = ls_ctl_alloc(LS_DROP_TEXT_SIZE);
+        t->replacement = ls_alloc(LS_DROP_TEXT_SIZE);
         if (!ls_note_drop_text(view.unordered, view.unordered_size, t->replacement)) {
             rc = ls_error_set(err, LS_E_PROTO, "it does not name the table that it has dropped");
         }
@@ -394,7 +395,7 @@ static enum ls_rc take_record(struct ls_history *h, struct ls_error *err)
         t->flags |= LS_WS_ISOLATION | LS_WS_STRICT_OFF;
         t->begun = h->change_begun;
         t->orphaned = record.kind == LS_CHANGE_ORPHANED;
-        t->parts = ls_ctl_alloc(sizeof(*t->parts));
+        t->parts = ls_alloc(sizeof(*t->parts));
         t->parts[t->part_count++] = t->begun != 0 ? h->change : held->place;
         rc = survey(h, err);
     }
@@ -428,7 +429,7 @@ static enum ls_rc take_held(struct ls_history *h, struct ls_error *err)
     }
     held->valid = false;
     if (s != NULL && counts) {
-        s->parts = ls_ctl_grow(s->parts, s->count + 1, sizeof(*s->parts));
+        s->parts = ls_resize_array(s->parts, s->count + 1, sizeof(*s->parts));
         s->parts[s->count++] = held->place;
     }
     enum ls_rc rc = wanted ? make_transaction(h, s, fate, err) : LS_OK;

@@ -5,6 +5,7 @@
 #include "plugin/records/entry.h"
 #include "plugin/records/old_formats.h"
 #include "plugin/records/step.h"
+#include "wsrep/base/alloc.h"
 #include "wsrep/writeset/writeset.h"
 
 #include <stdlib.h>
@@ -46,7 +47,7 @@ static struct ls_fate_note *find_or_add(struct ls_fates *f, int64_t seqno)
     struct ls_fate_note *note = find(f, seqno);
 
     if (note == NULL) {
-        f->notes = ls_ctl_grow(f->notes, f->count + 1, sizeof(*f->notes));
+        f->notes = ls_resize_array(f->notes, f->count + 1, sizeof(*f->notes));
         note = &f->notes[f->count++];
         *note = (struct ls_fate_note){.seqno = seqno, .ddl = {.says = LS_WORD_NONE}};
     }
@@ -60,10 +61,10 @@ static void note_outcome(struct ls_fates *f, const struct ls_outcome *o, const s
     const struct ls_fate_report report = {o->kind, o->seqno, o->error, *node};
 
     if (ls_outcome_is_failure(o->kind) && o->seqno > f->cut) {
-        f->errors = ls_ctl_grow(f->errors, f->error_count + 1, sizeof(report));
+        f->errors = ls_resize_array(f->errors, f->error_count + 1, sizeof(report));
         f->errors[f->error_count++] = report;
     } else if (o->kind == LS_OUTCOME_MISMATCH || o->kind == LS_OUTCOME_RECOVERED) {
-        f->doubts = ls_ctl_grow(f->doubts, f->doubt_count + 1, sizeof(report));
+        f->doubts = ls_resize_array(f->doubts, f->doubt_count + 1, sizeof(report));
         f->doubts[f->doubt_count++] = report;
     }
 }

@@ -4,6 +4,7 @@
 #include "plugin/ctl/cli/moment.h"
 #include "plugin/ctl/cli/output.h"
 #include "plugin/records/vote.h"
+#include "wsrep/base/alloc.h"
 #include "wsrep/writeset/writeset.h"
 
 #include <inttypes.h>
@@ -88,7 +89,7 @@ enum ls_rc ls_ddl_outcomes_take(struct ls_ddl_outcomes *all, const struct ls_rul
                         err);
     }
     if (has_error(&t->ending) || t->ending.view != 0) {
-        all->items = ls_ctl_grow(all->items, all->count + 1, sizeof(*all->items));
+        all->items = ls_resize_array(all->items, all->count + 1, sizeof(*all->items));
         all->items[all->count++] = (struct ls_open_ending){t->seqno, t->ending};
     }
     return LS_OK;

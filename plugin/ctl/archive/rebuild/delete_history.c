@@ -3,6 +3,7 @@
 
 #include "plugin/binlog/values.h"
 #include "plugin/ctl/archive/log/changes.h"
+#include "wsrep/base/alloc.h"
 
 #include <stdlib.h>
 
@@ -37,7 +38,7 @@ static enum ls_rc check_partitions(struct delete_history *x, const struct ls_bin
 /* An implicit ROW END is the last TIMESTAMP. */
 static bool read_rows(struct delete_history *x, const struct ls_change *c)
 {
-    LS_AUTO struct ls_value *values = ls_ctl_alloc((c->map->count + 1) * sizeof(*values));
+    LS_AUTO struct ls_value *values = ls_alloc((c->map->count + 1) * sizeof(*values));
     struct ls_rows rows = c->rows;
     char text[LS_VALUE_TEXT_SIZE];
     bool valid = false;

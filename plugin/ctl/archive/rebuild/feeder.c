@@ -6,6 +6,7 @@
 #include "plugin/ctl/cli/interrupt.h"
 #include "plugin/ctl/cli/output.h"
 #include "plugin/records/vote.h"
+#include "wsrep/base/alloc.h"
 #include "wsrep/os/clock.h"
 #include "wsrep/os/listen.h"
 #include "wsrep/os/unix_socket.h"
@@ -35,10 +36,10 @@ struct ls_feeder {
 
 struct ls_feeder *ls_feeder_create(int connection, struct ls_ctl_node *n, bool optimistic)
 {
-    struct ls_feeder *f = ls_ctl_alloc(sizeof(*f));
+    struct ls_feeder *f = ls_alloc(sizeof(*f));
 
     *f = (struct ls_feeder){.connection = connection,
-                            .piece = ls_ctl_alloc(PIECE_BYTES),
+                            .piece = ls_alloc(PIECE_BYTES),
                             .node = n,
                             .keyed = json_object(),
                             .optimistic = optimistic};

@@ -6,6 +6,7 @@
 #include "plugin/ctl/archive/store/piece_index.h"
 #include "plugin/ctl/archive/store/retention.h"
 #include "plugin/ctl/cli/moment.h"
+#include "wsrep/base/alloc.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -19,7 +20,7 @@ enum ls_rc ls_bucket_listing_open(struct ls_bucket_listing *s, struct ls_bucket 
                         ? LS_E_IO
                         : ls_pieces_newest_timeline(b, &s->newest, err);
 
-    s->timelines = ls_ctl_alloc((size_t)(s->newest + 1) * sizeof(*s->timelines));
+    s->timelines = ls_alloc((size_t)(s->newest + 1) * sizeof(*s->timelines));
     for (int t = 1; rc == LS_OK && t <= s->newest; t++) {
         rc = (thorough ? ls_pieces_list : ls_chapters_outline)(b, t, &s->timelines[t], err);
     }

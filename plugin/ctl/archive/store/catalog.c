@@ -4,6 +4,7 @@
 #include "plugin/ctl/archive/bucket/driver.h"
 #include "plugin/ctl/archive/bucket/stream.h"
 #include "plugin/ctl/cli/output.h"
+#include "wsrep/base/alloc.h"
 
 #include <inttypes.h>
 #include <string.h>
@@ -185,7 +186,7 @@ enum ls_rc ls_catalog_list(struct ls_bucket *bucket, struct ls_backups *out, str
     enum ls_rc rc = list_records(bucket, &names, err);
     bool lacks_key = false;
 
-    *out = (struct ls_backups){.items = ls_ctl_alloc((names.count + 1) * sizeof(*out->items))};
+    *out = (struct ls_backups){.items = ls_alloc((names.count + 1) * sizeof(*out->items))};
     for (size_t i = 0; rc == LS_OK && i < names.count; i++) {
         struct ls_backup b = {.bucket = bucket};
 

@@ -4,6 +4,7 @@
 #include "plugin/ctl/cli/interrupt.h"
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/os/folder.h"
+#include "wsrep/base/alloc.h"
 #include "wsrep/os/file.h"
 #include "wsrep/os/scratch.h"
 #include "wsrep/os/tree.h"
@@ -105,7 +106,7 @@ static enum ls_rc digest_all(const struct ls_backup *b, struct digest *d, struct
 {
     LS_AUTO char *data = ls_ctl_format("%s/data", b->dir);
 
-    d->block = ls_ctl_alloc(BLOCK_BYTES);
+    d->block = ls_alloc(BLOCK_BYTES);
     enum ls_rc rc = ls_folder_walk(data, digest_entry, d, err);
     ls_ctl_progress_end();
     free(d->block);

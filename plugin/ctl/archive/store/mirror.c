@@ -8,6 +8,7 @@
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/host/disk_space.h"
 #include "plugin/ctl/os/folder.h"
+#include "wsrep/base/alloc.h"
 #include "wsrep/os/tree.h"
 
 #include <inttypes.h>
@@ -19,7 +20,7 @@
 
 struct ls_mirror *ls_mirror_create(struct ls_bucket *b, char *dir)
 {
-    struct ls_mirror *m = ls_ctl_alloc(sizeof(*m));
+    struct ls_mirror *m = ls_alloc(sizeof(*m));
 
     *m = (struct ls_mirror){.bucket = b, .dir = dir, .margin = MARGIN_PIECES};
     return m;

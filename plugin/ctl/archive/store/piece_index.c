@@ -2,6 +2,7 @@
  */
 #include "plugin/ctl/archive/store/piece_index.h"
 
+#include "wsrep/base/alloc.h"
 #include "wsrep/base/text.h"
 
 #include <inttypes.h>
@@ -14,7 +15,7 @@
 
 static void append(struct ls_pieces *p, const struct ls_piece_id *items, size_t count)
 {
-    p->items = ls_ctl_grow(p->items, p->count + count + 1, sizeof(*items));
+    p->items = ls_resize_array(p->items, p->count + count + 1, sizeof(*items));
     if (count > 0) {
         memcpy(p->items + p->count, items, count * sizeof(*items));
     }

@@ -4,6 +4,7 @@
 
 #include "gcomm/core/core.h"
 #include "plugin/ctl/archive/store/piece_index.h"
+#include "wsrep/base/alloc.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -226,7 +227,7 @@ static bool collect(void *ctx, const char *name, uint64_t size)
     }
     if (p->count >= c->capacity) {
         c->capacity = 2 * p->count + CANDIDATES;
-        p->items = ls_ctl_grow(p->items, c->capacity, sizeof(id));
+        p->items = ls_resize_array(p->items, c->capacity, sizeof(id));
     }
     p->items[p->count++] = id;
     return --c->left > 0;

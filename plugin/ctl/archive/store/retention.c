@@ -5,6 +5,7 @@
 #include "plugin/ctl/archive/store/retention.h"
 
 #include "plugin/ctl/archive/store/catalog.h"
+#include "wsrep/base/alloc.h"
 #include "wsrep/base/assert.h"
 
 #include <stdlib.h>
@@ -24,7 +25,7 @@ static int compare_numbers(const void *a, const void *b)
 /* For each backup the time until the next, or until now. For free(). */
 static int64_t *find_pauses(const struct ls_backups *backups, int64_t now_s)
 {
-    int64_t *pauses = ls_ctl_alloc((backups->count + 1) * sizeof(*pauses));
+    int64_t *pauses = ls_alloc((backups->count + 1) * sizeof(*pauses));
 
     for (size_t i = backups->count; i-- > 0;) {
         const struct ls_backup *b = &backups->items[i];
@@ -41,7 +42,7 @@ static int64_t *find_pauses(const struct ls_backups *backups, int64_t now_s)
  * have those between backups that were taken one right after the other. */
 static int64_t usual_pause(const int64_t *pauses, size_t count, int64_t every_s)
 {
-    LS_AUTO int64_t *sorted = ls_ctl_alloc((count + 1) * sizeof(*sorted));
+    LS_AUTO int64_t *sorted = ls_alloc((count + 1) * sizeof(*sorted));
     int64_t usual = every_s > USUAL_MIN_S ? every_s : USUAL_MIN_S;
     size_t taken = 0;
 

@@ -3,6 +3,7 @@
 
 #include "gcomm/log/copy.h"
 #include "plugin/ctl/os/folder.h"
+#include "wsrep/base/alloc.h"
 #include "wsrep/os/file.h"
 #include "wsrep/os/tree.h"
 
@@ -70,11 +71,11 @@ enum ls_rc ls_segment_cache_add(struct ls_segment_cache *c, const struct ls_piec
     LS_AUTO char *next = path_of(c->dir, c->count + 1);
     if (c->count == 0 || ls_file_exists(next)) {
         LS_TRY(c->count > 0 ? finish_last(c, err) : LS_OK);
-        c->segments = ls_ctl_grow(c->segments, c->count + 1, sizeof(*c->segments));
+        c->segments = ls_resize_array(c->segments, c->count + 1, sizeof(*c->segments));
         c->segments[c->count++] = (struct ls_pieces){0};
     }
     struct ls_pieces *last = &c->segments[c->count - 1];
-    last->items = ls_ctl_grow(last->items, last->count + 1, sizeof(*id));
+    last->items = ls_resize_array(last->items, last->count + 1, sizeof(*id));
     last->items[last->count++] = *id;
     return LS_OK;
 }

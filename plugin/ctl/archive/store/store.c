@@ -8,6 +8,7 @@
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/os/date.h"
 #include "plugin/ctl/os/folder.h"
+#include "wsrep/base/alloc.h"
 #include "wsrep/base/text.h"
 #include "wsrep/os/file.h"
 #include "wsrep/os/tree.h"
@@ -281,7 +282,7 @@ enum ls_rc ls_backups_list(const char *store, bool unusable_too, struct ls_backu
     enum ls_rc rc = ls_file_list_dir(dir, "", "Z", &list, err);
     bool has_objects = false;
 
-    *out = (struct ls_backups){.items = ls_ctl_alloc((list.count + 1) * sizeof(*out->items))};
+    *out = (struct ls_backups){.items = ls_alloc((list.count + 1) * sizeof(*out->items))};
     if (rc == LS_E_NOTFOUND) {
         rc = ls_error_set(err, LS_E_IO,
                           "%s has no backups. Mount its disk, or run 'lockstepctl backup'", store);
@@ -389,7 +390,7 @@ enum ls_rc ls_store_lock(const char *store, const char *part, int *fd, struct ls
 
 char *ls_store_read_tail(const char *path, size_t most)
 {
-    char *text = ls_ctl_alloc(most + 1);
+    char *text = ls_alloc(most + 1);
     uint64_t size = 0;
     size_t got;
     LS_AUTO_FD int fd = -1;

@@ -10,6 +10,7 @@
 #include "plugin/ctl/cli/interrupt.h"
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/os/folder.h"
+#include "wsrep/base/alloc.h"
 #include "wsrep/os/file.h"
 #include "wsrep/os/tree.h"
 
@@ -184,7 +185,7 @@ static enum ls_rc finish_file(struct unpack *u, const char *name, const json_t *
 
 enum ls_rc ls_unpack(const struct ls_backup *b, const char *dir, struct ls_error *err)
 {
-    LS_AUTO struct unpack *u = ls_ctl_alloc(sizeof(*u));
+    LS_AUTO struct unpack *u = ls_alloc(sizeof(*u));
     const char *name;
     json_t *file;
 

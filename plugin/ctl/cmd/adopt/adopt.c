@@ -21,6 +21,7 @@
 #include "plugin/ctl/host/tls_renewal.h"
 #include "plugin/ctl/host/tls_use.h"
 #include "plugin/ctl/os/host.h"
+#include "wsrep/base/alloc.h"
 #include "wsrep/base/text.h"
 
 #include <string.h>
@@ -405,7 +406,7 @@ static void report(const struct adoption *a)
 
 static enum ls_ctl_exit adopt_node(const struct ls_setup_settings *s)
 {
-    LS_AUTO struct adoption *a = ls_ctl_alloc(sizeof(*a));
+    LS_AUTO struct adoption *a = ls_alloc(sizeof(*a));
 
     a->member = s->member;
     a->n = ls_ctl_first_node();

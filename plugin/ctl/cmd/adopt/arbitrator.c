@@ -13,6 +13,7 @@
 #include "plugin/ctl/os/admin.h"
 #include "plugin/ctl/os/child.h"
 #include "plugin/ctl/os/host.h"
+#include "wsrep/base/alloc.h"
 #include "wsrep/base/text.h"
 
 #include <stdlib.h>
@@ -223,7 +224,7 @@ static enum ls_ctl_exit finish(const struct running *r, struct ls_tls_trust *tru
 
 enum ls_ctl_exit ls_adopt_arbitrator(void)
 {
-    LS_AUTO struct ls_tls_trust *trust = ls_ctl_alloc(sizeof(*trust));
+    LS_AUTO struct ls_tls_trust *trust = ls_alloc(sizeof(*trust));
     struct ls_setup_member m = {0};
     enum ls_ctl_exit code = LS_CTL_OK;
     struct running r = {0};

@@ -9,6 +9,7 @@
 #include "plugin/ctl/host/server.h"
 #include "plugin/ctl/host/tls_files.h"
 #include "plugin/ctl/os/host.h"
+#include "wsrep/base/alloc.h"
 #include "wsrep/os/file.h"
 
 #include <stdlib.h>
@@ -59,7 +60,7 @@ static void add_script_group(struct ls_ctl_buf *b, const struct ls_setup_member 
 static char *cluster_address(const struct ls_ctl_node *n)
 {
     char *text = ls_ctl_server_setting("wsrep-cluster-address");
-    LS_AUTO struct ls_cluster_url *url = ls_ctl_alloc(sizeof(*url));
+    LS_AUTO struct ls_cluster_url *url = ls_alloc(sizeof(*url));
     LS_AUTO_BUF struct ls_ctl_buf peers = {0};
 
     if (text == NULL || ls_cluster_url_parse(text, url, NULL) != LS_OK || url->count == 0) {

@@ -14,6 +14,7 @@
 #include "plugin/ctl/cmd/alter/shadow.h"
 #include "plugin/ctl/cmd/alter/steps.h"
 #include "plugin/ctl/cmd/alter/triggers.h"
+#include "wsrep/base/alloc.h"
 #include "wsrep/os/clock.h"
 
 #include <inttypes.h>
@@ -703,7 +704,7 @@ static enum ls_ctl_exit read_arguments(struct alter *a, const struct ls_ctl_list
 
 static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
 {
-    LS_AUTO struct alter *a = ls_ctl_alloc(sizeof(*a));
+    LS_AUTO struct alter *a = ls_alloc(sizeof(*a));
     struct ls_alter_run *r = &a->run;
     enum ls_ctl_exit code = read_arguments(a, arguments);
 

@@ -2,6 +2,7 @@
 #include "plugin/ctl/cmd/alter/change.h"
 
 #include "plugin/sql/lexer.h"
+#include "wsrep/base/alloc.h"
 #include "wsrep/base/text.h"
 
 #include <stdlib.h>
@@ -43,7 +44,7 @@ static bool has_outer(struct ls_lexer s, const char *pattern)
 
 static json_t *name_of(struct ls_lexer s)
 {
-    LS_AUTO char *name = ls_ctl_alloc(s.size + 1);
+    LS_AUTO char *name = ls_alloc(s.size + 1);
 
     (void)ls_sql_unquote(s.at, s.size, LS_SQL_BACKSLASH_PLAIN, name, s.size + 1);
     return ls_ctl_json_text(name);

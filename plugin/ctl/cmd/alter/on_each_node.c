@@ -7,6 +7,7 @@
 #include "plugin/ctl/cmd/alter/settings.h"
 #include "plugin/ctl/cmd/alter/settle.h"
 #include "plugin/records/change_rule.h"
+#include "wsrep/base/alloc.h"
 #include "wsrep/base/hash.h"
 #include "wsrep/os/clock.h"
 
@@ -86,7 +87,7 @@ static void add_workers(struct ls_alter_local *l)
 {
     const struct ls_ctl_cluster *c = &l->run->cluster;
 
-    l->workers = ls_ctl_alloc(c->count * sizeof(*l->workers));
+    l->workers = ls_alloc(c->count * sizeof(*l->workers));
     for (size_t i = 0; i < c->count; i++) {
         if (ls_alter_nodes_is_member(c, i)) {
             struct ls_alter_worker *w = &l->workers[l->count++];
@@ -321,7 +322,7 @@ static bool check_workers(struct ls_alter_local *l)
 
 static void watch_workers(struct ls_alter_local *l)
 {
-    LS_AUTO int *reported = ls_ctl_alloc((l->count + 1) * sizeof(*reported));
+    LS_AUTO int *reported = ls_alloc((l->count + 1) * sizeof(*reported));
     size_t running;
 
     do {

@@ -9,6 +9,7 @@
 #include "plugin/ctl/cmd/alter/nodes.h"
 #include "plugin/ctl/cmd/alter/settings.h"
 #include "plugin/records/facts.h"
+#include "wsrep/base/alloc.h"
 
 #include <inttypes.h>
 #include <mysqld_error.h>
@@ -55,7 +56,7 @@ static char *other_definition(const struct ls_alter_run *r, size_t index)
     }
     char *text =
         ls_alter_take_comparable(ls_ctl_rows(n, LS_ALTER_SHOW_COMPARABLE, r->db, r->table));
-    return text == NULL && n->error_number == ER_NO_SUCH_TABLE ? ls_ctl_alloc(1) : text;
+    return text == NULL && n->error_number == ER_NO_SUCH_TABLE ? ls_alloc(1) : text;
 }
 
 static bool is_same(const char *a, const char *b)
@@ -73,7 +74,7 @@ static bool has_own_version(const struct ls_alter_run *r, size_t index)
  * the statement tells whether it has run there. NULL for a node of the own version. */
 static char **read_other_versions(struct ls_alter_run *r)
 {
-    char **old = ls_ctl_alloc(r->cluster.count * sizeof(*old));
+    char **old = ls_alloc(r->cluster.count * sizeof(*old));
 
     for (size_t i = 1; i < r->cluster.count; i++) {
         old[i] = has_own_version(r, i) ? NULL : other_definition(r, i);

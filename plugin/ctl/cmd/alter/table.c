@@ -4,6 +4,7 @@
 #include "plugin/ctl/schema/foreign_keys.h"
 #include "plugin/sql/lexer.h"
 #include "plugin/sql/null_defaults.h"
+#include "wsrep/base/alloc.h"
 #include "wsrep/base/hash.h"
 
 #include <stdlib.h>
@@ -17,8 +18,8 @@ static void take_keys(struct ls_alter_table *t, const json_t *rows)
 {
     size_t count = json_array_size(rows), used = 0;
 
-    t->parts = ls_ctl_alloc((count + 1) * sizeof(*t->parts));
-    t->keys = ls_ctl_alloc((count + 1) * sizeof(*t->keys));
+    t->parts = ls_alloc((count + 1) * sizeof(*t->parts));
+    t->keys = ls_alloc((count + 1) * sizeof(*t->keys));
     for (size_t i = 0; i < count; i++) {
         const json_t *row = json_array_get(rows, i);
         const char *name = ls_ctl_json_get(row, "INDEX_NAME");
@@ -161,7 +162,7 @@ char *ls_alter_definition(struct ls_alter_run *r, const char *name)
         return NULL;
     }
     if (!exists) {
-        return ls_ctl_alloc(1);
+        return ls_alloc(1);
     }
     return ls_alter_take_definition(
         ls_alter_rows(r, WHAT, "SHOW CREATE TABLE `%s`.`%s`", r->db, name));

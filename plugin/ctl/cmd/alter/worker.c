@@ -7,6 +7,7 @@
 #include "plugin/ctl/cmd/alter/settings.h"
 #include "plugin/ctl/cmd/alter/table.h"
 #include "plugin/records/change_rule.h"
+#include "wsrep/base/alloc.h"
 #include "wsrep/os/listen.h"
 
 #include <inttypes.h>
@@ -106,7 +107,7 @@ bool ls_alter_worker_describe(struct ls_alter_run *r, const char *statement, int
         .default_count = default_count,
         .explicit_timestamps =
             strcmp(ls_ctl_variable(r->node, "explicit_defaults_for_timestamp"), "ON") == 0};
-    LS_AUTO uint8_t *event = ls_ctl_alloc(LS_CHANGE_STATEMENT_SIZE);
+    LS_AUTO uint8_t *event = ls_alloc(LS_CHANGE_STATEMENT_SIZE);
     size_t size = ls_event_make_query(&query, event, LS_CHANGE_STATEMENT_SIZE);
     for (size_t i = 0; i < size; i++) {
         ls_ctl_buf_add(hex, "%02x", event[i]);

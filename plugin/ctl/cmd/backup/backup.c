@@ -20,6 +20,7 @@
 #include "plugin/ctl/host/disk_space.h"
 #include "plugin/ctl/os/folder.h"
 #include "sst/transport/data_size.h"
+#include "wsrep/base/alloc.h"
 #include "wsrep/os/tree.h"
 #include "wsrep/service/service.h"
 
@@ -283,7 +284,7 @@ static enum ls_rc stream(struct job *j, const char *dir, const struct ls_backup 
                          struct ls_error *err)
 {
     LS_AUTO char *output = ls_ctl_format("%s/" LS_BACKUP_OUTPUT, dir);
-    LS_AUTO struct ls_pack *pack = ls_ctl_alloc(sizeof(*pack));
+    LS_AUTO struct ls_pack *pack = ls_alloc(sizeof(*pack));
     struct ls_backup *b = &j->backup;
     enum ls_rc rc = ls_pack_open(pack, b, base, err);
 

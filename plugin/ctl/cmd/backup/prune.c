@@ -17,6 +17,7 @@
 #include "plugin/ctl/cmd/backup/backup.h"
 #include "plugin/ctl/os/folder.h"
 #include "plugin/problems/jobs.h"
+#include "wsrep/base/alloc.h"
 #include "wsrep/os/file.h"
 
 #include <string.h>
@@ -48,7 +49,7 @@ static bool is_continued_later(const struct ls_inventory *v, const struct ls_inv
 static enum ls_rc plan_timeline(const struct ls_inventory *v, struct ls_inventory_timeline *t,
                                 struct ls_error *err)
 {
-    LS_AUTO struct ls_prune_link *links = ls_ctl_alloc((v->backups.count + 1) * sizeof(*links));
+    LS_AUTO struct ls_prune_link *links = ls_alloc((v->backups.count + 1) * sizeof(*links));
     const struct ls_log_files *log = &t->history.files;
 
     for (size_t i = v->plan.first_kept; i < v->backups.count; i++) {

@@ -4,6 +4,7 @@
 #include "plugin/ctl/cli/interrupt.h"
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/cluster/jobs.h"
+#include "wsrep/base/alloc.h"
 #include "wsrep/os/clock.h"
 #include "wsrep/os/thread.h"
 
@@ -62,7 +63,7 @@ static bool is_anothers(const struct ls_backup_turn *t)
 /* Where no status can be posted, every node has the turn. */
 struct ls_backup_turn *ls_backup_turn_take(struct ls_ctl_node *n)
 {
-    struct ls_backup_turn *t = ls_ctl_alloc(sizeof(*t));
+    struct ls_backup_turn *t = ls_alloc(sizeof(*t));
     bool replaced = false;
 
     t->node = ls_ctl_node_new(n->address);

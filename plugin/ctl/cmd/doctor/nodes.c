@@ -8,6 +8,7 @@
 #include "wsrep/base/options.h"
 
 #include "plugin/ctl/cluster/mismatches.h"
+#include "wsrep/base/alloc.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -325,7 +326,7 @@ static const char *fix_of(const struct shared *s)
 
 static void check_differences(struct ls_doctor *d)
 {
-    LS_AUTO char **values = ls_ctl_alloc((d->cluster->count + 1) * sizeof(*values));
+    LS_AUTO char **values = ls_alloc((d->cluster->count + 1) * sizeof(*values));
 
     for (const struct shared *s = shared; s < shared + sizeof(shared) / sizeof(shared[0]); s++) {
         LS_AUTO_BUF struct ls_ctl_buf text = {0};

@@ -4,6 +4,7 @@
 #include "plugin/ctl/cluster/facts.h"
 #include "plugin/ctl/cluster/members.h"
 #include "plugin/ctl/cmd/haproxy/config.h"
+#include "wsrep/base/alloc.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -35,7 +36,7 @@ static void free_servers(struct servers *all)
 
 static struct ls_haproxy_server *add_server(struct servers *all, int64_t reported_health_port)
 {
-    all->at = ls_ctl_grow(all->at, all->count + 1, sizeof(*all->at));
+    all->at = ls_resize_array(all->at, all->count + 1, sizeof(*all->at));
     all->at[all->count] = (struct ls_haproxy_server){
         .health_port = (uint16_t)(health_port != UNSET ? health_port : reported_health_port)};
     return &all->at[all->count++];

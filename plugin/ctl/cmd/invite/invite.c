@@ -12,6 +12,7 @@
 #include "plugin/ctl/os/child.h"
 #include "plugin/ctl/os/host.h"
 #include "plugin/ctl/os/pinned.h"
+#include "wsrep/base/alloc.h"
 #include "wsrep/os/clock.h"
 #include "wsrep/os/file.h"
 #include "wsrep/os/listen.h"
@@ -83,7 +84,7 @@ static enum ls_rc start_listener(uint16_t port, struct ls_error *err)
 static enum ls_rc try_out(const struct ls_invitation *in, struct ls_setup_member *m,
                           struct ls_error *err)
 {
-    LS_AUTO struct ls_enrol_answer *answer = ls_ctl_alloc(sizeof(*answer));
+    LS_AUTO struct ls_enrol_answer *answer = ls_alloc(sizeof(*answer));
     struct ls_invitation local = *in;
     struct ls_error cause;
 

@@ -16,6 +16,7 @@
 #include "plugin/ctl/host/tls_trust.h"
 #include "plugin/ctl/os/pinned.h"
 #include "plugin/records/job.h"
+#include "wsrep/base/alloc.h"
 #include "wsrep/base/logger.h"
 #include "wsrep/base/text.h"
 #include "wsrep/os/clock.h"
@@ -185,8 +186,8 @@ static void answer(const struct ls_enrol_request *r, struct ls_enrol_answer *a)
 
 static void *serve(void *arg)
 {
-    LS_AUTO struct ls_enrol_answer *a = ls_ctl_alloc(sizeof(*a));
-    LS_AUTO uint8_t *bytes = ls_ctl_alloc(LS_SETUP_ANSWER_MAX);
+    LS_AUTO struct ls_enrol_answer *a = ls_alloc(sizeof(*a));
+    LS_AUTO uint8_t *bytes = ls_alloc(LS_SETUP_ANSWER_MAX);
     struct ls_enrol_request request;
     struct ls_pinned *c;
     struct ls_error err;
@@ -210,7 +211,7 @@ static void *serve(void *arg)
 
 static void hand_over(int connection)
 {
-    int *arg = ls_ctl_alloc(sizeof(*arg));
+    int *arg = ls_alloc(sizeof(*arg));
     ls_thread thread;
 
     *arg = connection;

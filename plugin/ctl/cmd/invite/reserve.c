@@ -9,6 +9,7 @@
 #include "plugin/ctl/cluster/lease.h"
 #include "plugin/ctl/cluster/members.h"
 #include "plugin/ctl/host/machine.h"
+#include "wsrep/base/alloc.h"
 #include "wsrep/base/text.h"
 #include "wsrep/os/clock.h"
 
@@ -62,7 +63,7 @@ static void release(struct reservation *r)
 
 enum ls_rc ls_setup_reserve_name(const struct ls_enrol_request *r, struct ls_error *err)
 {
-    struct reservation *made = ls_ctl_alloc(sizeof(*made));
+    struct reservation *made = ls_alloc(sizeof(*made));
 
     (void)ls_ctl_cluster_open(&made->cluster);
     if (!lock_all(&made->cluster, r->name, ls_setup_address(&r->address).text)) {

@@ -6,6 +6,7 @@
 #include "plugin/ctl/host/option_edits.h"
 #include "plugin/ctl/host/service.h"
 #include "plugin/ctl/host/tls_renewal.h"
+#include "wsrep/base/alloc.h"
 #include "wsrep/os/clock.h"
 #include "wsrep/os/listen.h"
 
@@ -46,7 +47,7 @@ static enum ls_rc await_member(const struct ls_invitation *in, const struct ls_s
                                struct ls_setup_member *m, struct ls_setup_start *s, bool *confirmed,
                                struct ls_error *err)
 {
-    LS_AUTO struct ls_enrol_answer *answer = ls_ctl_alloc(sizeof(*answer));
+    LS_AUTO struct ls_enrol_answer *answer = ls_alloc(sizeof(*answer));
     int64_t closed_us = ls_clock_us();
     struct ls_wait wait = ls_wait_begin(JOIN_US, POLL_US);
     enum ls_rc rc;
@@ -124,7 +125,7 @@ static void show_plan(const struct ls_setup_member *m, const char *peers)
 
 static enum ls_ctl_exit begin(const struct ls_invitation *in, struct ls_setup_ca *ca)
 {
-    LS_AUTO struct ls_enrol_answer *answer = ls_ctl_alloc(sizeof(*answer));
+    LS_AUTO struct ls_enrol_answer *answer = ls_alloc(sizeof(*answer));
     struct ls_setup_member m = {0};
     struct ls_error err;
     enum ls_ctl_exit code = ls_setup_need_voter("An arbitrator");
@@ -168,7 +169,7 @@ static enum ls_ctl_exit come_back(const struct ls_invitation *in, struct ls_setu
         ls_setup_print_result(m, LS_SETUP_GARB_FILE, true);
         return code;
     }
-    LS_AUTO struct ls_enrol_answer *answer = ls_ctl_alloc(sizeof(*answer));
+    LS_AUTO struct ls_enrol_answer *answer = ls_alloc(sizeof(*answer));
     enum ls_rc rc = ls_local_arbitrator_forget(m, &err);
 
     rc = rc != LS_OK ? rc : ls_setup_enrol_redeem(in, ca, m, answer, &err);
@@ -185,7 +186,7 @@ static enum ls_ctl_exit come_back(const struct ls_invitation *in, struct ls_setu
 static enum ls_rc learn_keys(const struct ls_invitation *in, const struct ls_setup_ca *ca,
                              struct ls_setup_member *m, struct ls_error *err)
 {
-    LS_AUTO struct ls_enrol_answer *answer = ls_ctl_alloc(sizeof(*answer));
+    LS_AUTO struct ls_enrol_answer *answer = ls_alloc(sizeof(*answer));
     bool changed = false, runs;
     enum ls_rc rc = in != NULL && ls_setup_enrol(in, LS_ENROL_ASK, ca, m, answer, NULL) == LS_OK
                         ? ls_setup_enrol_learn_keys(answer, LS_SETUP_GARB_TLS_DIR, &changed, err)

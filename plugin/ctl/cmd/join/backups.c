@@ -12,6 +12,7 @@
 #include "plugin/ctl/host/supervisor.h"
 #include "plugin/ctl/os/host.h"
 #include "plugin/records/job.h"
+#include "wsrep/base/alloc.h"
 #include "wsrep/os/capture.h"
 #include "wsrep/os/file.h"
 
@@ -36,7 +37,7 @@ static enum ls_rc keep(const json_t *handover, struct ls_error *err)
 void ls_join_backups_fetch(const struct ls_invitation *in, const struct ls_setup_ca *ca,
                            struct ls_setup_member *m)
 {
-    LS_AUTO struct ls_enrol_answer *answer = ls_ctl_alloc(sizeof(*answer));
+    LS_AUTO struct ls_enrol_answer *answer = ls_alloc(sizeof(*answer));
     struct ls_error err;
     enum ls_rc rc = ls_setup_enrol(in, LS_ENROL_ASK_FOR_BACKUPS, ca, m, answer, &err);
     json_auto_t *handover = rc == LS_OK ? json_loads(answer->chain, 0, NULL) : NULL;
@@ -67,7 +68,7 @@ static bool cluster_has_backups(struct ls_ctl_node *n, bool patiently)
 static bool run_setup(const json_t *arguments)
 {
     LS_AUTO char *program = ls_host_own_program(), *output = NULL;
-    LS_AUTO const char **argv = ls_ctl_alloc((json_array_size(arguments) + 5) * sizeof(*argv));
+    LS_AUTO const char **argv = ls_alloc((json_array_size(arguments) + 5) * sizeof(*argv));
     size_t count = 0;
 
     argv[count++] = program;

@@ -20,6 +20,7 @@
 #include "plugin/ctl/host/tls_renewal.h"
 #include "plugin/ctl/os/host.h"
 #include "plugin/ctl/os/input.h"
+#include "wsrep/base/alloc.h"
 #include "wsrep/os/file.h"
 
 #include <string.h>
@@ -342,7 +343,7 @@ static enum ls_ctl_exit join_node(const struct ls_invitation *in, struct ls_setu
         }
         s->exists = false;
     }
-    LS_AUTO struct ls_enrol_answer *answer = ls_ctl_alloc(sizeof(*answer));
+    LS_AUTO struct ls_enrol_answer *answer = ls_alloc(sizeof(*answer));
     return s->exists ? repeat(n, in, ca, &s->member, answer) : begin(n, in, ca, answer);
 }
 

@@ -12,6 +12,7 @@
 #include "plugin/ctl/cmd/migrate/findings.h"
 #include "plugin/ctl/cmd/migrate/plan.h"
 #include "plugin/ctl/cmd/migrate/steps.h"
+#include "wsrep/base/alloc.h"
 #include "wsrep/base/text.h"
 #include "wsrep/os/clock.h"
 
@@ -161,7 +162,7 @@ static void change_node(struct ls_ctl_node *n, size_t index, void *ctx)
 /* Returns the number of nodes that failed, each of which gets a line. */
 static size_t change_all(struct ls_ctl_cluster *c, setter *set, const char *value)
 {
-    struct change change = {set, value, ls_ctl_alloc(c->count * sizeof(bool))};
+    struct change change = {set, value, ls_alloc(c->count * sizeof(bool))};
     size_t failures = 0;
 
     ls_ctl_cluster_each(c, change_node, &change);

@@ -2,6 +2,7 @@
 #include "plugin/ctl/cmd/migrate/plan.h"
 
 #include "plugin/ctl/cli/output.h"
+#include "wsrep/base/alloc.h"
 #include "wsrep/os/file.h"
 
 #include <stdlib.h>
@@ -153,7 +154,7 @@ bool ls_migrate_cluster_open(struct ls_ctl_cluster *c)
 void ls_migrate_plan_open(const struct ls_migrate_plan *plan, struct ls_ctl_cluster *c)
 {
     c->count = json_array_size(plan->addresses);
-    c->nodes = ls_ctl_alloc(c->count * sizeof(struct ls_ctl_node *));
+    c->nodes = ls_alloc(c->count * sizeof(struct ls_ctl_node *));
     for (size_t i = 0; i < c->count; i++) {
         c->nodes[i] = ls_ctl_node_new(json_string_value(json_array_get(plan->addresses, i)));
     }

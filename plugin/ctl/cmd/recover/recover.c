@@ -14,6 +14,7 @@
 #include "plugin/ctl/host/service.h"
 #include "plugin/ctl/os/input.h"
 #include "plugin/records/job.h"
+#include "wsrep/base/alloc.h"
 #include "wsrep/base/text.h"
 #include "wsrep/os/file.h"
 
@@ -136,7 +137,7 @@ static enum ls_ctl_exit adopt_log(json_t *position)
 static void connect_to_last_members(struct recovery *r)
 {
     const json_t *members = json_object_get(r->source, "members");
-    struct ls_ctl_list addresses = {ls_ctl_alloc(json_array_size(members) * sizeof(char *)), 0};
+    struct ls_ctl_list addresses = {ls_alloc(json_array_size(members) * sizeof(char *)), 0};
 
     LS_EACH_JSON (m, members) {
         const char *address = ls_ctl_json_get(m, "sql_address");
@@ -369,7 +370,7 @@ static enum ls_ctl_exit bootstrap(const struct recovery *r, const struct ls_ctl_
 static enum ls_ctl_exit lock_survivors(struct recovery *r, struct ls_ctl_lock **lock)
 {
     struct ls_ctl_cluster *c = r->others.count > 0 ? &r->others : &r->cluster;
-    LS_AUTO struct ls_ctl_node **running = ls_ctl_alloc((c->count + 1) * sizeof(*running));
+    LS_AUTO struct ls_ctl_node **running = ls_alloc((c->count + 1) * sizeof(*running));
     enum ls_ctl_exit code = LS_CTL_OK;
     size_t count = 0;
 

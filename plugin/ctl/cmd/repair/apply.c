@@ -5,6 +5,7 @@
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/compare/definitions.h"
 #include "plugin/ctl/compare/known_differences.h"
+#include "wsrep/base/alloc.h"
 #include "wsrep/os/clock.h"
 
 #include <inttypes.h>
@@ -177,7 +178,7 @@ static void warn_of_stop(const struct work *w)
 
 static void repair_family(struct ls_repair *r, size_t family, struct ls_repair_progress *progress)
 {
-    struct work w = {r, progress, .shares = ls_ctl_alloc(r->count * sizeof(*w.shares))};
+    struct work w = {r, progress, .shares = ls_alloc(r->count * sizeof(*w.shares))};
     const struct ls_repair_table *first = &r->tables[family];
 
     for (const struct ls_repair_table *t = first; t < r->tables + r->count; t++) {

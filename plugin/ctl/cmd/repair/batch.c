@@ -5,6 +5,7 @@
 #include "plugin/ctl/cluster/binlog_statement.h"
 #include "plugin/ctl/compare/definitions.h"
 #include "plugin/records/barrier.h"
+#include "wsrep/base/alloc.h"
 #include "wsrep/os/clock.h"
 
 #include <inttypes.h>
@@ -77,7 +78,7 @@ static void add_condition(struct ls_ctl_buf *sql, const struct ls_ctl_layout *t,
 /* The optimizer uses no index for a condition that is too long. */
 static struct part make_part(const struct ls_repair_share *s, size_t peers)
 {
-    struct part part = {s, &s->table->form, {0}, ls_ctl_alloc(peers * sizeof(*part.changes))};
+    struct part part = {s, &s->table->form, {0}, ls_alloc(peers * sizeof(*part.changes))};
     size_t most =
         part.form->layout.key_count > 0 ? LS_REPAIR_BATCH_ROWS : 16 * LS_REPAIR_BATCH_ROWS;
 
@@ -248,7 +249,7 @@ static void take_case(void *ctx, const struct ls_repair_case *c)
  * not be deleted then. */
 static void take_cases(struct work *w, struct part *part)
 {
-    LS_AUTO struct ls_repair_rows *rows = ls_ctl_alloc(w->r->voters.peers * sizeof(*rows));
+    LS_AUTO struct ls_repair_rows *rows = ls_alloc(w->r->voters.peers * sizeof(*rows));
 
     for (size_t i = 0; i < w->r->voters.peers; i++) {
         rows[i] = part->changes[i].rows;
@@ -455,8 +456,8 @@ enum ls_verify_alignment ls_repair_batch_run(struct ls_repair *r, const struct l
                      .batch = b,
                      .progress = progress,
                      .source = b->shares[0].table->choice.source,
-                     .parts = ls_ctl_alloc(b->count * sizeof(*w.parts)),
-                     .targets = ls_ctl_alloc(r->voters.peers * sizeof(*w.targets))};
+                     .parts = ls_alloc(b->count * sizeof(*w.parts)),
+                     .targets = ls_alloc(r->voters.peers * sizeof(*w.targets))};
 
     for (size_t i = 0; i < b->count; i++) {
         w.parts[i] = make_part(&b->shares[i], r->voters.peers);

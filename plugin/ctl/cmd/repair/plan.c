@@ -7,6 +7,7 @@
 #include "plugin/ctl/compare/known_differences.h"
 #include "plugin/ctl/compare/rows.h"
 #include "plugin/ctl/schema/foreign_keys.h"
+#include "wsrep/base/alloc.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -60,8 +61,7 @@ static void add_entry(void *ctx, const struct ls_repair_case *c)
 
     e.id.where = ls_ctl_format("%s", e.id.where);
     e.key = c->row->key != NULL ? ls_ctl_format("%s", c->row->key) : NULL;
-    e.steps =
-        c->right != LS_REPAIR_NO_PEER ? ls_ctl_alloc(r->voters.peers * sizeof(*e.steps)) : NULL;
+    e.steps = c->right != LS_REPAIR_NO_PEER ? ls_alloc(r->voters.peers * sizeof(*e.steps)) : NULL;
     for (size_t i = 0; i < r->voters.peers; i++) {
         if (e.steps != NULL) {
             e.steps[i] = step_of(c, i);
@@ -72,7 +72,7 @@ static void add_entry(void *ctx, const struct ls_repair_case *c)
     }
     if (t->count == t->capacity) {
         t->capacity = 2 * t->capacity + 16;
-        t->entries = ls_ctl_grow(t->entries, t->capacity, sizeof(*t->entries));
+        t->entries = ls_resize_array(t->entries, t->capacity, sizeof(*t->entries));
     }
     t->entries[t->count++] = e;
 }
@@ -90,7 +90,7 @@ static bool begin_table(struct ls_repair *r, const json_t *table)
     if (definition == NULL) {
         return ls_verify_failed(&r->v, p, p->reader);
     }
-    r->tables = ls_ctl_grow(r->tables, r->count + 1, sizeof(*r->tables));
+    r->tables = ls_resize_array(r->tables, r->count + 1, sizeof(*r->tables));
     r->tables[r->count] = (struct ls_repair_table){.object = json_incref((json_t *)table),
                                                    .db = db,
                                                    .name = name,
@@ -105,7 +105,7 @@ static bool examine(void *ctx, const json_t *table, const struct ls_ctl_layout *
 {
     struct ls_repair *r = ctx;
     struct ls_ctl_layout fine = ls_ctl_layout_fine(t);
-    struct reading at = {r, &fine, {0}, ls_ctl_alloc(r->voters.peers * sizeof(*at.rows))};
+    struct reading at = {r, &fine, {0}, ls_alloc(r->voters.peers * sizeof(*at.rows))};
 
     ls_ctl_chunk_where(ls_repair_pieces_add(&at.where), t, after, through);
     bool ok = ls_verify_each(&r->v, read_rows, &at) && begin_table(r, table);
@@ -257,7 +257,7 @@ static void sort_entries(struct ls_repair_table *t)
 
 static void count_steps(struct ls_repair_table *t, size_t peers)
 {
-    t->facts.tallies = t->tallies = ls_ctl_alloc(peers * sizeof(*t->tallies));
+    t->facts.tallies = t->tallies = ls_alloc(peers * sizeof(*t->tallies));
     for (const struct ls_repair_entry *e = t->entries; e < t->entries + t->count; e++) {
         t->facts.undecided += e->steps == NULL;
         for (size_t i = 0; e->steps != NULL && i < peers; i++) {
@@ -336,8 +336,8 @@ static bool gather_facts(struct ls_repair *r, struct ls_repair_table *t)
 
 static void choose(struct ls_repair *r, size_t family)
 {
-    LS_AUTO struct ls_repair_facts *facts = ls_ctl_alloc(r->count * sizeof(*facts));
-    LS_AUTO size_t *places = ls_ctl_alloc(r->count * sizeof(*places));
+    LS_AUTO struct ls_repair_facts *facts = ls_alloc(r->count * sizeof(*facts));
+    LS_AUTO size_t *places = ls_alloc(r->count * sizeof(*places));
     size_t count = 0;
 
     for (size_t i = family; i < r->count; i++) {

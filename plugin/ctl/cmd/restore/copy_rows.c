@@ -3,6 +3,7 @@
 
 #include "plugin/ctl/cli/interrupt.h"
 #include "plugin/ctl/cli/output.h"
+#include "wsrep/base/alloc.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -40,7 +41,7 @@ struct transfer {
 static void prepare(struct transfer *t, const struct ls_ctl_layout *table, const char *db,
                     const char *name)
 {
-    t->forms = ls_ctl_alloc((table->columns.count + 1) * sizeof(*t->forms));
+    t->forms = ls_alloc((table->columns.count + 1) * sizeof(*t->forms));
     ls_ctl_buf_add(&t->select, "SELECT ");
     ls_ctl_buf_sql(&t->insert, "INSERT INTO `%s`.`%s` (", db, name);
     for (size_t i = 0; i < table->columns.count; i++) {

@@ -6,6 +6,7 @@
 #include "plugin/ctl/host/argv.h"
 #include "plugin/ctl/host/node_files.h"
 #include "plugin/ctl/os/folder.h"
+#include "wsrep/base/alloc.h"
 #include "wsrep/os/file.h"
 #include "wsrep/os/tree.h"
 
@@ -150,7 +151,7 @@ static enum ls_rc move_file(const char *datadir, const char *home, const char *n
     LS_AUTO char *source = ls_ctl_format("%s/%s", datadir, name);
     LS_AUTO char *target = ls_ctl_format("%s/%s", home, name);
     LS_AUTO_FD int from = -1, to = -1;
-    LS_AUTO uint8_t *block = ls_ctl_alloc(BLOCK_BYTES);
+    LS_AUTO uint8_t *block = ls_alloc(BLOCK_BYTES);
     size_t got = BLOCK_BYTES;
 
     LS_TRY(ls_file_open(source, LS_FILE_READ, &from, err));

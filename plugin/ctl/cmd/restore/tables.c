@@ -11,6 +11,7 @@
 #include "plugin/ctl/cmd/restore/definition.h"
 #include "plugin/ctl/cmd/restore/dependents.h"
 #include "plugin/ctl/cmd/restore/plan.h"
+#include "wsrep/base/alloc.h"
 #include "wsrep/os/clock.h"
 
 #include <inttypes.h>
@@ -476,7 +477,7 @@ enum ls_ctl_exit ls_tables_restore(struct ls_rebuild *r, const struct ls_tables_
     struct job j = {.rebuild = r,
                     .choice = choice,
                     .node = ls_ctl_first_node(),
-                    .tables = ls_ctl_alloc(choice->names.count * sizeof(*j.tables)),
+                    .tables = ls_alloc(choice->names.count * sizeof(*j.tables)),
                     .count = choice->names.count,
                     .restored = json_array(),
                     .broken_keys = json_array(),

@@ -3,6 +3,7 @@
 
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/os/folder.h"
+#include "wsrep/base/alloc.h"
 #include "wsrep/os/file.h"
 
 #include <inttypes.h>
@@ -89,7 +90,7 @@ struct ls_ctl_bound ls_scrub_position_get(const struct ls_scrub_positions *all, 
 
     if (json_equal(place, json_object_get(position, "place")) && t->key_count > 0 &&
         json_array_size(literals) == t->key_count) {
-        key.literals = ls_ctl_alloc(t->key_count * sizeof(*key.literals));
+        key.literals = ls_alloc(t->key_count * sizeof(*key.literals));
         key.text = ls_ctl_format("%s", ls_ctl_json_get(position, "text"));
         for (; key.count < t->key_count; key.count++) {
             const char *literal = json_string_value(json_array_get(literals, key.count));

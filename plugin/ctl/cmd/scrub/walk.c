@@ -8,6 +8,7 @@
 #include "plugin/ctl/compare/definitions.h"
 #include "plugin/ctl/compare/known_differences.h"
 #include "plugin/ctl/compare/rows.h"
+#include "wsrep/base/alloc.h"
 #include "wsrep/base/text.h"
 #include "wsrep/os/clock.h"
 
@@ -301,7 +302,7 @@ static int by_name(const void *a, const void *b)
 static json_t *sorted(json_t *tables)
 {
     size_t count = json_array_size(tables);
-    LS_AUTO json_t **items = ls_ctl_alloc((count + 1) * sizeof(*items));
+    LS_AUTO json_t **items = ls_alloc((count + 1) * sizeof(*items));
     json_t *result = json_array();
 
     for (size_t i = 0; i < count; i++) {

@@ -9,6 +9,7 @@
 #include "plugin/ctl/cluster/mismatches.h"
 #include "plugin/ctl/cmd/status/problems.h"
 #include "plugin/problems/missing.h"
+#include "wsrep/base/alloc.h"
 #include "wsrep/base/assert.h"
 #include "wsrep/os/clock.h"
 
@@ -165,7 +166,7 @@ static int by_name(const void *a, const void *b)
 static json_t *sorted(json_t *rows)
 {
     size_t count = json_array_size(rows);
-    LS_AUTO json_t **items = ls_ctl_alloc(count * sizeof(*items));
+    LS_AUTO json_t **items = ls_alloc(count * sizeof(*items));
     json_t *result = json_array();
 
     for (size_t i = 0; i < count; i++) {
@@ -303,7 +304,7 @@ static json_t *find_builds(const struct ls_ctl_cluster *c)
 json_t *ls_ctl_overview(const struct ls_ctl_cluster *c)
 {
     const struct ls_ctl_node *witness = ls_ctl_witness(c);
-    LS_AUTO json_t **row_of = ls_ctl_alloc(c->count * sizeof(*row_of));
+    LS_AUTO json_t **row_of = ls_alloc(c->count * sizeof(*row_of));
     json_t *rows = join_rows(c, witness, row_of);
     json_t *problems = ls_ctl_problems(c, witness, rows, row_of);
     const char *worst = ls_ctl_json_get(json_array_get(problems, 0), "level");

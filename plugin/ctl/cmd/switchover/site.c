@@ -12,6 +12,7 @@
 #include "plugin/ctl/cluster/members.h"
 #include "plugin/ctl/cluster/scheduled_events.h"
 #include "plugin/ctl/cluster/wait.h"
+#include "wsrep/base/alloc.h"
 #include "wsrep/base/text.h"
 
 #include <string.h>
@@ -354,7 +355,7 @@ static enum ls_ctl_exit switch_site(struct switchover *s)
 
 enum ls_ctl_exit ls_ctl_switch_site(const char *name, int64_t timeout_us)
 {
-    LS_AUTO struct switchover *s = ls_ctl_alloc(sizeof(*s));
+    LS_AUTO struct switchover *s = ls_alloc(sizeof(*s));
     enum ls_ctl_exit code;
 
     if (name[0] == '\0' || !ls_site_parse(name, s->site)) {

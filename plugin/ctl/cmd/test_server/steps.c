@@ -1,6 +1,7 @@
 /* Runs every statement on a thread of its own, so that the nodes are watched while it waits. */
 #include "plugin/ctl/cmd/test_server/steps.h"
 
+#include "wsrep/base/alloc.h"
 #include "wsrep/os/thread.h"
 
 #include <mysqld_error.h>
@@ -163,7 +164,7 @@ static struct ls_lab_session *open_behind(struct ls_lab *l, int node, enum ls_la
                                           const char *why)
 {
     static const char catch_up[] = "SET STATEMENT wsrep_sync_wait = 1 FOR SELECT 1";
-    struct ls_lab_session *s = ls_ctl_alloc(sizeof(*s));
+    struct ls_lab_session *s = ls_alloc(sizeof(*s));
     const struct ls_ctl_node *control = l->nodes[node].control;
 
     *s = (struct ls_lab_session){.lab = l, .node = node, .next = l->sessions};

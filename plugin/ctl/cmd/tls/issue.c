@@ -4,6 +4,7 @@
 #include "plugin/ctl/host/tls_files.h"
 #include "plugin/ctl/os/secret.h"
 #include "plugin/ctl/os/x509.h"
+#include "wsrep/base/alloc.h"
 #include "wsrep/base/text.h"
 #include "wsrep/os/address.h"
 #include "wsrep/os/clock.h"
@@ -134,7 +135,7 @@ static enum ls_ctl_exit parse_node(const char *argument, struct node *n)
 
 static enum ls_ctl_exit parse(const struct ls_ctl_list *arguments, struct batch *b)
 {
-    b->nodes = ls_ctl_alloc((arguments->count + 1) * sizeof(*b->nodes));
+    b->nodes = ls_alloc((arguments->count + 1) * sizeof(*b->nodes));
     if (days < 1 || days > DAYS_MAX || ca_days < 1 || ca_days > DAYS_MAX) {
         return ls_ctl_fail(LS_CTL_USAGE, "a certificate must be valid for 1 to %d days", DAYS_MAX);
     }

@@ -1,15 +1,17 @@
 /* See column_scope.h. */
 #include "plugin/ctl/cmd/undo/column_scope.h"
 
+#include "wsrep/base/alloc.h"
+
 static void add_tie(struct ls_undo_table *t, const char *text, size_t result)
 {
     const struct ls_logged_sql sql = {text, strlen(text), ""};
-    bool *inputs = ls_ctl_alloc(t->column_count * sizeof(*inputs));
+    bool *inputs = ls_alloc(t->column_count * sizeof(*inputs));
 
     for (size_t i = 0; i < t->columns.count; i++) {
         inputs[i] = ls_words_may_name(&sql, t->columns.at[i].name);
     }
-    t->ties = ls_ctl_grow(t->ties, t->tie_count + 1, sizeof(*t->ties));
+    t->ties = ls_resize_array(t->ties, t->tie_count + 1, sizeof(*t->ties));
     t->ties[t->tie_count++] = (struct ls_undo_tie){inputs, result};
 }
 
@@ -39,7 +41,7 @@ void ls_undo_scope_prepare(struct ls_undo_table *t, const json_t *checks)
  * expressions whose result can change, and one backwards finds all that they read. */
 static void add_tied(const struct ls_undo_table *t, bool *scope)
 {
-    LS_AUTO bool *affected = ls_ctl_alloc(t->tie_count * sizeof(*affected));
+    LS_AUTO bool *affected = ls_alloc(t->tie_count * sizeof(*affected));
 
     for (size_t k = 0; k < t->tie_count; k++) {
         for (size_t i = 0; i < t->column_count; i++) {

@@ -3,6 +3,7 @@
 
 #include "plugin/ctl/archive/history/describe.h"
 #include "plugin/records/note.h"
+#include "wsrep/base/alloc.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -71,13 +72,13 @@ static struct ls_undo_table *note_table(struct reading *r, const struct ls_table
     struct ls_undo_table *t = ls_undo_find_table(p, map->db, map->name);
 
     if (t == NULL) {
-        t = ls_ctl_alloc(sizeof(*t));
+        t = ls_alloc(sizeof(*t));
         t->db = ls_ctl_format("%s", map->db);
         t->name = ls_ctl_format("%s", map->name);
         t->taken = ls_tables_match(p->patterns, map->db, map->name);
         t->first_seqno = r->transaction->seqno;
         t->column_count = map->count;
-        p->tables = ls_ctl_grow(p->tables, p->table_count + 1, sizeof(*p->tables));
+        p->tables = ls_resize_array(p->tables, p->table_count + 1, sizeof(*p->tables));
         p->tables[p->table_count++] = t;
     }
     t->has_triggers |= map->has_triggers;
@@ -86,7 +87,7 @@ static struct ls_undo_table *note_table(struct reading *r, const struct ls_table
 
 static bool count_rows(struct ls_undo_table *t, const struct ls_change *c)
 {
-    LS_AUTO struct ls_value *old = ls_ctl_alloc(2 * c->map->count * sizeof(*old));
+    LS_AUTO struct ls_value *old = ls_alloc(2 * c->map->count * sizeof(*old));
     struct ls_value *new = old + c->map->count;
     struct ls_rows rows = c->rows;
     bool valid = true, update = rows.kind == LS_ROW_UPDATE;

@@ -11,6 +11,7 @@
 #include "plugin/ctl/cmd/undo/column_scope.h"
 #include "plugin/ctl/cmd/undo/conflicts.h"
 #include "plugin/ctl/cmd/undo/plan.h"
+#include "wsrep/base/alloc.h"
 
 #include <inttypes.h>
 #include <mysqld_error.h>
@@ -352,8 +353,8 @@ static size_t reverse_record(struct reversal *r, const struct ls_ctl_buf *record
     r->table = ls_undo_find_table(r->plan, r->map.db, r->map.name);
     for (struct ls_rows rest = r->rows; r->table->taken && ls_reader_left(&rest.rest) > 0;
          count++) {
-        rows =
-            count % BATCH_ROWS == 0 ? ls_ctl_grow(rows, count + BATCH_ROWS, sizeof(*rows)) : rows;
+        rows = count % BATCH_ROWS == 0 ? ls_resize_array(rows, count + BATCH_ROWS, sizeof(*rows))
+                                       : rows;
         rows[count].before = next_image(&rest, &r->map, 0);
         rows[count].after =
             rest.kind == LS_ROW_UPDATE ? next_image(&rest, &r->map, 1) : rows[count].before;
@@ -365,7 +366,7 @@ static size_t reverse_record(struct reversal *r, const struct ls_ctl_buf *record
 enum ls_rc ls_undo_reverse(struct ls_undo_plan *p, struct ls_ctl_node *n,
                            struct ls_ctl_node *reader, struct ls_error *err)
 {
-    LS_AUTO struct reversal *r = ls_ctl_alloc(sizeof(*r));
+    LS_AUTO struct reversal *r = ls_alloc(sizeof(*r));
     LS_AUTO_BUF struct ls_ctl_buf record = {0};
     int64_t done = 0, total = 0;
     enum ls_rc rc = LS_OK;

@@ -2,6 +2,7 @@
 #include "plugin/ctl/cmd/undo/spool.h"
 
 #include "plugin/ctl/os/folder.h"
+#include "wsrep/base/alloc.h"
 #include "wsrep/os/file.h"
 #include "wsrep/service/service.h"
 
@@ -80,7 +81,7 @@ enum ls_rc ls_spool_pop(struct ls_spool *s, struct ls_ctl_buf *record, struct ls
     }
     s->size -= t.size;
     ls_ctl_buf_free(record);
-    *record = (struct ls_ctl_buf){ls_ctl_alloc(t.size + 1), t.size, t.size + 1};
+    *record = (struct ls_ctl_buf){ls_alloc(t.size + 1), t.size, t.size + 1};
     LS_TRY(ls_file_read_at(s->fd, record->text, t.size, s->size, &got, WHAT, err));
     return crypt_record(s, false, record, &t, err);
 }

@@ -19,7 +19,7 @@
 #include "plugin/provider/order/trx.h"
 #include "plugin/server/constants.h"
 
-#include "wsrep/base/assert.h"
+#include "wsrep/base/alloc.h"
 #include "wsrep/base/logger.h"
 #include "wsrep/base/text.h"
 #include "wsrep/os/clock.h"
@@ -280,9 +280,8 @@ static bool prove_hook(struct ls_provider *p, struct ls_builder_call call)
 /* Returns when the builder has left the order or has ended, or false if none has begun. */
 static bool hand_over(struct ls_provider *p, struct ls_build *b, const struct ls_builder_call *call)
 {
-    struct ls_build_job *fresh = malloc(sizeof(*fresh) + call->data.len);
+    struct ls_build_job *fresh = ls_alloc_raw(sizeof(*fresh) + call->data.len);
 
-    LS_ASSERT(fresh != NULL);
     *fresh = (struct ls_build_job){.provider = p, .build = b, .call = *call};
     fresh->call.handle = &no_order;
     fresh->call.data.ptr = memcpy(fresh + 1, call->data.ptr, call->data.len);

@@ -8,7 +8,7 @@
 #include "plugin/provider/node/node.h"
 #include "plugin/records/note.h"
 
-#include "wsrep/base/assert.h"
+#include "wsrep/base/alloc.h"
 #include "wsrep/base/logger.h"
 #include "wsrep/base/text.h"
 #include "wsrep/os/clock.h"
@@ -28,8 +28,7 @@
 
 void ls_builds_start(struct ls_provider *p)
 {
-    p->apply->builds = calloc(1, sizeof(struct ls_builds));
-    LS_ASSERT(p->apply->builds != NULL);
+    p->apply->builds = ls_alloc(sizeof(struct ls_builds));
     ls_mutex_init(&p->apply->builds->interrupting);
 }
 
@@ -92,9 +91,8 @@ bool ls_builds_table_of(wsrep_buf_t note, struct ls_table_name *out)
 static struct ls_build *add(struct ls_provider *p, int64_t seqno, const struct ls_uuid *origin,
                             wsrep_buf_t note)
 {
-    struct ls_build *b = calloc(1, sizeof(*b) + note.len);
+    struct ls_build *b = ls_alloc(sizeof(*b) + note.len);
 
-    LS_ASSERT(b != NULL);
     b->seqno = seqno;
     b->origin = *origin;
     b->note = (wsrep_buf_t){memcpy(b + 1, note.ptr, note.len), note.len};

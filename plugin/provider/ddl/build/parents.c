@@ -7,7 +7,7 @@
 #include "plugin/provider/mariadb/server/sql/local_sql.h"
 #include "plugin/records/note.h"
 
-#include "wsrep/base/assert.h"
+#include "wsrep/base/alloc.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -55,11 +55,10 @@ static void note_foreign_key(void *ctx, const struct ls_own_row *row)
 void *ls_build_parents_note(const struct ls_table_name *table, const wsrep_key_t *keys,
                             size_t count, size_t *size, bool *only_others)
 {
-    struct family f = {.table = table, .at = calloc(count, sizeof(*f.at)), .count = count};
-    wsrep_key_t *kept = calloc(count, sizeof(*kept));
+    struct family f = {.table = table, .at = ls_alloc_array(count, sizeof(*f.at)), .count = count};
+    wsrep_key_t *kept = ls_alloc_array(count, sizeof(*kept));
     size_t kept_count = 0;
 
-    LS_ASSERT(f.at != NULL && kept != NULL);
     for (size_t i = 0; i < count; i++) {
         (void)ls_refuse_name_of(&keys[i], &f.at[i].name);
     }

@@ -5,7 +5,7 @@
 #include "plugin/provider/mariadb/server/schema/frm_file.h"
 #include "plugin/records/note.h"
 
-#include "wsrep/base/assert.h"
+#include "wsrep/base/alloc.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -23,8 +23,7 @@ static void add(struct ls_build_relatives *r, uint64_t name,
 
     r->are_unknown = r->are_unknown || !find(name, &more, &count);
     if (count > 0) {
-        r->names = realloc(r->names, (r->count + count) * sizeof(*more));
-        LS_ASSERT(r->names != NULL);
+        r->names = ls_resize(r->names, (r->count + count) * sizeof(*more));
         memcpy(r->names + r->count, more, count * sizeof(*more));
         r->count += count;
     }

@@ -17,7 +17,7 @@
 #include "plugin/records/build_rule.h"
 #include "plugin/sql/buildable.h"
 
-#include "wsrep/base/assert.h"
+#include "wsrep/base/alloc.h"
 #include "wsrep/base/logger.h"
 #include "wsrep/os/clock.h"
 
@@ -80,9 +80,8 @@ bool ls_origin_build_consider(struct ls_provider *p, const struct ls_local_toi *
 
 static void *copy_of(const void *bytes, size_t size)
 {
-    void *copy = malloc(size + 1);
+    void *copy = ls_alloc_raw(size + 1);
 
-    LS_ASSERT(copy != NULL);
     return size > 0 ? memcpy(copy, bytes, size) : copy;
 }
 

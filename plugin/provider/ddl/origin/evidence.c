@@ -12,7 +12,7 @@
 #include "plugin/provider/node/node.h"
 #include "plugin/records/old_formats.h"
 
-#include "wsrep/base/assert.h"
+#include "wsrep/base/alloc.h"
 
 #include <string.h>
 
@@ -45,8 +45,7 @@ void ls_evidence_before(struct ls_provider *p, const wsrep_key_t *keys, size_t c
     f->may_be_stale = command == LS_COMMAND_CREATE_TABLE && ls_refuse_may_be_like();
     if (ls_temporary_use_of(keys, count) == LS_TEMPORARY_ONLY) {
         t->is_private = true;
-        t->shared_text = strdup(LS_STATEMENT_NOTHING);
-        LS_ASSERT(t->shared_text != NULL);
+        t->shared_text = ls_strdup(LS_STATEMENT_NOTHING);
     }
     if (ls_server_has_tables()) { /* an unknown command is never repeated */
         t->note = ls_note_make(keys, count, (uint8_t)ls_ddl_repeat_of(f), &t->note_size);

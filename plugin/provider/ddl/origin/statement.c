@@ -36,10 +36,10 @@
 #include "plugin/provider/node/state.h"
 #include "plugin/records/old_formats.h"
 #include "plugin/records/vote.h"
-#include "wsrep/base/assert.h"
 
 #include "gcomm/log/segment.h"
 #include "plugin/provider/mariadb/server/session/session.h"
+#include "wsrep/base/alloc.h"
 #include "wsrep/base/logger.h"
 #include "wsrep/os/clock.h"
 
@@ -484,9 +484,8 @@ static void recall(const struct ls_origin_build_statement *s)
 {
     local = (struct ls_local_toi){.facts = s->facts,
                                   .flags = s->flags,
-                                  .note = malloc(s->note.len),
+                                  .note = ls_alloc_raw(s->note.len),
                                   .note_size = s->note.len};
-    LS_ASSERT(local.note != NULL);
     local.run.note = (wsrep_buf_t){memcpy(local.note, s->note.ptr, s->note.len), s->note.len};
     local.run.events = s->events;
 }

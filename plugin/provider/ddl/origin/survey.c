@@ -10,7 +10,7 @@
 #include "plugin/provider/node/replica.h"
 #include "plugin/provider/node/state.h"
 
-#include "wsrep/base/assert.h"
+#include "wsrep/base/alloc.h"
 #include "wsrep/base/text.h"
 #include "wsrep/os/clock.h"
 
@@ -127,8 +127,7 @@ const struct ls_survey_result *ls_survey_run(struct ls_provider *p,
     current.question = (struct ls_survey){.kind = LS_SURVEY_ASK,
                                           .id = ls_os_random(),
                                           .table.is_local = !q->is_replicated,
-                                          .query = strdup(q->query)};
-    LS_ASSERT(current.question.query != NULL);
+                                          .query = ls_strdup(q->query)};
     ls_text_copy(current.question.table.db, LS_SURVEY_NAME_SIZE, q->table.db);
     ls_text_copy(current.question.table.name, LS_SURVEY_NAME_SIZE, q->table.table);
     ls_server_wait_begin();

@@ -1,6 +1,7 @@
 /* Keeps one comparison for each object that was touched recently, or differs. */
 #include "plugin/provider/ddl/rules/comparisons.h"
 
+#include "wsrep/base/alloc.h"
 #include "wsrep/base/assert.h"
 
 #include <search.h>
@@ -26,8 +27,7 @@ static struct ls_comparison *find_or_add(struct ls_comparisons *all, const struc
     if (known != NULL) {
         return *known;
     }
-    struct ls_comparison *c = calloc(1, sizeof(*c));
-    LS_ASSERT(c != NULL);
+    struct ls_comparison *c = ls_alloc(sizeof(*c));
     c->object = *o;
     const void *added = tsearch(c, &all->index, by_object);
     LS_ASSERT(added != NULL);
@@ -63,8 +63,7 @@ static struct ls_node_reading *place_for(struct ls_comparison *c, const struct l
     struct ls_node_reading *n = reading_of(c, id);
 
     if (n == NULL) {
-        c->nodes = realloc(c->nodes, (c->count + 1) * sizeof(*c->nodes));
-        LS_ASSERT(c->nodes != NULL);
+        c->nodes = ls_resize(c->nodes, (c->count + 1) * sizeof(*c->nodes));
         n = &c->nodes[c->count++];
         *n = (struct ls_node_reading){.id = *id};
     }

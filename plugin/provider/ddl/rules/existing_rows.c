@@ -2,7 +2,7 @@
 #include "plugin/provider/ddl/rules/existing_rows.h"
 
 #include "plugin/sql/token.h"
-#include "wsrep/base/assert.h"
+#include "wsrep/base/alloc.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -153,9 +153,8 @@ static void extend(struct ls_sql_text *text,
 char *ls_existing_rows_complete(const struct ls_sql_text *text, const struct ls_needs *needs,
                                 uint64_t counter, uint64_t random, size_t *len)
 {
-    char *copy = calloc(1, text->len + 1), words[64];
+    char *copy = ls_alloc(text->len + 1), words[64];
 
-    LS_ASSERT(copy != NULL);
     struct ls_sql_text now = {memcpy(copy, text->at, text->len), text->len, text->sql_mode};
     if (needs->counter) {
         snprintf(words, sizeof(words), "AUTO_INCREMENT=%" PRIu64, counter);
@@ -181,8 +180,7 @@ struct sql {
 static void put_byte(struct sql *s, char byte)
 {
     if (s->len % BUFSIZ == 0) {
-        s->text = realloc(s->text, s->len + BUFSIZ + 1);
-        LS_ASSERT(s->text != NULL);
+        s->text = ls_resize(s->text, s->len + BUFSIZ + 1);
     }
     s->text[s->len++] = byte;
     s->text[s->len] = '\0';

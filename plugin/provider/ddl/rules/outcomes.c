@@ -1,7 +1,7 @@
 /* Keeps the outcomes that are still to be compared, sent or shown. */
 #include "plugin/provider/ddl/rules/outcomes.h"
 
-#include "wsrep/base/assert.h"
+#include "wsrep/base/alloc.h"
 #include "wsrep/base/text.h"
 
 #include <stdlib.h>
@@ -29,8 +29,7 @@ static void append(struct ls_outcome_list *l, const struct ls_outcome *o)
 {
     if (l->count == l->capacity) {
         l->capacity = l->capacity == 0 ? FIRST_CAPACITY : 2 * l->capacity;
-        l->at = realloc(l->at, l->capacity * sizeof(*l->at));
-        LS_ASSERT(l->at != NULL);
+        l->at = ls_resize(l->at, l->capacity * sizeof(*l->at));
     }
     l->at[l->count++] = *o;
 }

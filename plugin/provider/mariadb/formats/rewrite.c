@@ -3,6 +3,7 @@
 
 #include "plugin/server/constants.h"
 #include "plugin/sql/generated.h"
+#include "wsrep/base/alloc.h"
 #include "wsrep/base/assert.h"
 
 #include <stdlib.h>
@@ -155,14 +156,13 @@ static void *rewrite(const void *events, size_t size, enum reach reach, edit_fn 
 {
     const size_t room =
         1 + size + count_events(events, size) * (added + VARIABLE_HEAD + LS_EVENT_CHECKSUM_SIZE);
-    uint8_t *copy = malloc(room);
+    uint8_t *copy = ls_alloc_raw(room);
     struct ls_reader r = ls_reader_init(events, size);
     struct ls_binlog_event e;
     struct ls_query q;
     bool checksum = false;
     size_t copied = 0;
 
-    LS_ASSERT(copy != NULL);
     struct ls_writer w = ls_writer_init(copy, room);
     while (ls_events_next(&r, &e)) {
         if (e.type == LS_EVENT_FORMAT) {

@@ -3,7 +3,7 @@
 
 #include "plugin/binlog/rows.h"
 
-#include "wsrep/base/assert.h"
+#include "wsrep/base/alloc.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -30,8 +30,7 @@ static void note_table(struct walk *w, const struct ls_binlog_event *e)
 
     t.keys = ls_table_maps_next(&r, t.names) ? w->visitor->count(w->visitor->ctx, t.names) : 0;
     if (t.keys > 0) {
-        w->tables = realloc(w->tables, (w->table_count + 1) * sizeof(t));
-        LS_ASSERT(w->tables != NULL);
+        w->tables = ls_resize(w->tables, (w->table_count + 1) * sizeof(t));
         w->tables[w->table_count++] = t;
     }
 }
@@ -84,11 +83,10 @@ static void read_rows(struct walk *w, const struct table *t, struct ls_rows *row
 void ls_row_hashes_each(struct ls_piece events, const struct ls_row_hash_visitor *v)
 {
     struct ls_reader r = ls_reader_init(events.data, events.len);
-    struct walk *w = malloc(sizeof(*w));
+    struct walk *w = ls_alloc_raw(sizeof(*w));
     struct ls_binlog_event e;
     struct ls_rows rows;
 
-    LS_ASSERT(w != NULL);
     memset(w, 0, offsetof(struct walk, map));
     w->visitor = v;
     while (ls_events_next(&r, &e)) {

@@ -13,7 +13,7 @@
 #include "plugin/sql/search.h"
 #include "plugin/sql/statement.h"
 
-#include "wsrep/base/assert.h"
+#include "wsrep/base/alloc.h"
 
 #include <stdatomic.h>
 #include <stdint.h>
@@ -239,8 +239,7 @@ static char *with_comment(const char *comment, const struct ls_sql_text *text, c
     const size_t rest = text->len - (size_t)(at - text->at);
 
     *len = strlen(comment) + rest;
-    char *copy = calloc(1, *len + 1);
-    LS_ASSERT(copy != NULL);
+    char *copy = ls_alloc(*len + 1);
     memcpy(stpcpy(copy, comment), at, rest);
     return copy;
 }

@@ -15,7 +15,7 @@
 #include "plugin/records/lock.h"
 #include "plugin/server/constants.h"
 
-#include "wsrep/base/assert.h"
+#include "wsrep/base/alloc.h"
 #include "wsrep/os/thread.h"
 
 #include <stdatomic.h>
@@ -190,9 +190,8 @@ static struct watched *_Atomic *bucket_of(const void *ticket)
 
 static void watch(const void *ticket, void *lock)
 {
-    struct watched *w = malloc(sizeof(*w));
+    struct watched *w = ls_alloc_raw(sizeof(*w));
 
-    LS_ASSERT(w != NULL);
     w->ticket = ticket;
     w->lock = lock;
     ls_mutex_lock(&watched_lock);
@@ -447,11 +446,10 @@ static size_t slot_of(const void *table, ls_slot_function *function)
 /* Each word of the item leads to arguments of its own, which have no name. */
 static bool find_arguments(enum function f)
 {
-    struct item *probes = calloc(LS_LOCK_ITEM_WORDS_MAX, sizeof(*probes)), item = {0};
+    struct item *probes = ls_alloc_array(LS_LOCK_ITEM_WORDS_MAX, sizeof(*probes)), item = {0};
     void *args[LS_LOCK_ITEM_WORDS_MAX][2];
     size_t used = 0;
 
-    LS_ASSERT(probes != NULL);
     for (size_t i = 0; i < LS_LOCK_ITEM_WORDS_MAX; i++) {
         probes[i] = stand_in(NULL, 0);
         args[i][0] = args[i][1] = &probes[i];

@@ -12,7 +12,7 @@
 #include "plugin/server/constants.h"
 #include "plugin/sql/rewrite.h"
 
-#include "wsrep/base/assert.h"
+#include "wsrep/base/alloc.h"
 #include "wsrep/base/logger.h"
 
 #include <stdlib.h>
@@ -125,10 +125,9 @@ static void add_visit(void *job, const struct ls_own_row *row)
     struct job *j = job;
     const struct ls_piece name[2] = {{row->values[0], row->lengths[0]},
                                      {row->values[1], row->lengths[1]}};
-    char *text = malloc(sizeof(VISIT "``.``, 0)") + 2 * (name[0].len + name[1].len));
-    char **visits = (char **)realloc((void *)j->visits, (j->count + 1) * sizeof(*visits));
+    char *text = ls_alloc_raw(sizeof(VISIT "``.``, 0)") + 2 * (name[0].len + name[1].len));
+    char **visits = (char **)ls_resize_array((void *)j->visits, j->count + 1, sizeof(*visits));
 
-    LS_ASSERT(text != NULL && visits != NULL);
     (void)stpcpy(put_name(stpcpy(text, VISIT), name), ", 0)");
     j->visits = visits;
     j->visits[j->count++] = text;
@@ -278,10 +277,9 @@ void ls_sequence_rows_drop_cache(struct ls_sequence_rows *r, const struct ls_pie
         return;
     }
     const size_t name_size = sizeof("``.``") + 2 * (name[0].len + name[1].len);
-    struct flush *f = calloc(1, sizeof(*f) + sizeof(FLUSH) + name_size);
-    char *probe = malloc(sizeof(PROBE PROBE_END) + name_size);
+    struct flush *f = ls_alloc(sizeof(*f) + sizeof(FLUSH) + name_size);
+    char *probe = ls_alloc_raw(sizeof(PROBE PROBE_END) + name_size);
 
-    LS_ASSERT(f != NULL && probe != NULL);
     *put_name(stpcpy(f->text, FLUSH), name) = '\0';
     (void)stpcpy(put_name(stpcpy(probe, PROBE), name), PROBE_END);
     add_flush(r, f);
@@ -320,9 +318,8 @@ static void *run(void *arg)
 
 struct ls_sequence_rows *ls_sequence_rows_start(struct ls_provider *p)
 {
-    struct ls_sequence_rows *r = calloc(1, sizeof(*r));
+    struct ls_sequence_rows *r = ls_alloc(sizeof(*r));
 
-    LS_ASSERT(r != NULL);
     r->p = p;
     r->has_thread = ls_thread_start(&r->thread, "ls-sequences", run, r);
     if (!r->has_thread) {

@@ -13,7 +13,7 @@
 #include "plugin/provider/transparent/event_mutex.h"
 #include "plugin/provider/transparent/events/share.h"
 
-#include "wsrep/base/assert.h"
+#include "wsrep/base/alloc.h"
 #include "wsrep/base/logger.h"
 #include "wsrep/os/clock.h"
 
@@ -69,8 +69,7 @@ static void note_event(void *round, const struct ls_own_row *row)
 {
     struct round *r = round;
 
-    r->events = realloc(r->events, (r->count + 1) * sizeof(*r->events));
-    LS_ASSERT(r->events != NULL);
+    r->events = ls_resize(r->events, (r->count + 1) * sizeof(*r->events));
     r->events[r->count++] = ls_event_table_read(row);
 }
 

@@ -6,6 +6,7 @@
  */
 #include "plugin/provider/transparent/rules/lock_follower.h"
 
+#include "wsrep/base/alloc.h"
 #include "wsrep/base/assert.h"
 
 #include <stdlib.h>
@@ -45,9 +46,8 @@ static bool has_admitted(const struct ls_lock_view *view, uint64_t first, uint64
 static void post(struct ls_lock_follower *f, struct ls_lock_record *r)
 {
     const size_t capacity = LS_LOCK_HEADER_MAX + r->snapshot.size;
-    struct ls_lock_message *m = malloc(sizeof(*m) + capacity);
+    struct ls_lock_message *m = ls_alloc_raw(sizeof(*m) + capacity);
 
-    LS_ASSERT(m != NULL);
     struct ls_writer w = ls_writer_init(m->bytes, capacity);
     r->admission = f->self.admission;
     r->transparent_since = f->view.transparent_since;
@@ -102,9 +102,10 @@ static void pack(void *ctx, const struct ls_lock_bid *bid)
 static void send_snapshot(struct ls_lock_follower *f, uint64_t index)
 {
     const size_t size = f->part_size != 0 ? f->part_size : LS_LOCK_PART_MAX;
-    struct packer p = {.follower = f, .bytes = malloc(size), .per_part = size / LS_LOCK_BID_MAX};
+    struct packer p = {
+        .follower = f, .bytes = ls_alloc_raw(size), .per_part = size / LS_LOCK_BID_MAX};
 
-    LS_ASSERT(p.bytes != NULL && p.per_part > 0);
+    LS_ASSERT(p.per_part > 0);
     p.writer = ls_writer_init(p.bytes, size);
     p.record.bid.kind = LS_LOCK_SNAPSHOT;
     p.record.snapshot.index = index;
@@ -141,9 +142,8 @@ static void apply_bid(struct ls_lock_table *t, const struct ls_lock_bid *b, int6
 
 static struct ls_lock_event *keep(struct ls_lock_follower *f, uint64_t index, size_t extra)
 {
-    struct ls_lock_event *ev = calloc(1, sizeof(*ev) + extra);
+    struct ls_lock_event *ev = ls_alloc(sizeof(*ev) + extra);
 
-    LS_ASSERT(ev != NULL);
     ev->index = index;
     *(f->kept == NULL ? &f->kept : &f->kept_last->next) = ev;
     f->kept_last = ev;

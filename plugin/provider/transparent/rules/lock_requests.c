@@ -2,7 +2,7 @@
  * them; see rule 4 (at most once). */
 #include "plugin/provider/transparent/rules/lock_requests.h"
 
-#include "wsrep/base/assert.h"
+#include "wsrep/base/alloc.h"
 #include "wsrep/base/text.h"
 
 #include <stdlib.h>
@@ -195,10 +195,9 @@ void ls_lock_requests_record(struct ls_lock_requests *q, const struct ls_entry *
 struct ls_lock_request *ls_lock_requests_begin(struct ls_lock_requests *q, uint64_t connection,
                                                const char *name, enum ls_lock_kind kind)
 {
-    struct ls_lock_request *r = calloc(1, sizeof(*r));
+    struct ls_lock_request *r = ls_alloc(sizeof(*r));
     struct ls_lock_request **bucket = &q->by_connection[connection % LS_LOCK_BUCKETS];
 
-    LS_ASSERT(r != NULL);
     r->bid = (struct ls_lock_bid){.connection = connection, .id = ++q->last_id, .kind = kind};
     ls_text_copy(r->bid.name, sizeof(r->bid.name), name);
     r->is_held = kind == LS_LOCK_ADOPT;

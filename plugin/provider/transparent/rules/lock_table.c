@@ -1,7 +1,7 @@
 /* See lock_table.h. A bucket has its rows in the order of the log. */
 #include "plugin/provider/transparent/rules/lock_table.h"
 
-#include "wsrep/base/assert.h"
+#include "wsrep/base/alloc.h"
 #include "wsrep/base/hash.h"
 
 #include <stdlib.h>
@@ -134,10 +134,9 @@ static void remove_row(struct ls_lock_table *t, struct ls_lock_row *row, int64_t
 
 void ls_lock_table_restore(struct ls_lock_table *t, const struct ls_lock_bid *b)
 {
-    struct ls_lock_row *row = calloc(1, sizeof(*row));
+    struct ls_lock_row *row = ls_alloc(sizeof(*row));
     struct ls_lock_row **at = &t->by_name[name_bucket(b->name)];
 
-    LS_ASSERT(row != NULL);
     row->bid = *b;
     row->is_waiter = b->kind == LS_LOCK_WAIT && first_of(*at, b->name) != NULL;
     while (*at != NULL) {

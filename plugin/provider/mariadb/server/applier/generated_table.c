@@ -10,7 +10,7 @@
 #include "plugin/sql/statement.h"
 
 #include "certification/traits/collation.h"
-#include "wsrep/base/assert.h"
+#include "wsrep/base/alloc.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -63,10 +63,9 @@ static bool find_table(struct ls_piece events, struct definition *out)
 static size_t converted_size(struct ls_piece text, const void *from, const void *to)
 {
     const unsigned room = (unsigned)text.len * CHARACTER_MAX;
-    char *copy = malloc(room);
+    char *copy = ls_alloc_raw(room);
     unsigned errors = 0;
 
-    LS_ASSERT(copy != NULL);
     const size_t size =
         ls_symbols.convert(copy, room, to, text.data, (unsigned)text.len, from, &errors);
     free(copy);
@@ -81,9 +80,8 @@ static bool fits_utf8mb3(struct ls_piece text, const void *charset)
 static bool fits_as_hex(struct ls_piece hex, const void *charset)
 {
     const char *digits = hex.data;
-    uint8_t *bytes = malloc(hex.len / 2 + 1);
+    uint8_t *bytes = ls_alloc_raw(hex.len / 2 + 1);
 
-    LS_ASSERT(bytes != NULL);
     for (size_t i = 0; i < hex.len / 2; i++) {
         bytes[i] = (uint8_t)strtoul((char[]){digits[2 * i], digits[2 * i + 1], '\0'}, NULL, 16);
     }

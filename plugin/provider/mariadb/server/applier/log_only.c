@@ -5,7 +5,7 @@
 #include "plugin/provider/mariadb/server/abi/server.h"
 #include "plugin/provider/mariadb/server/abi/symbols.h"
 
-#include "wsrep/base/assert.h"
+#include "wsrep/base/alloc.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -34,9 +34,8 @@ static __typeof__(replace) *const functions[] = {replace, replace, replace};
 /* For free(). */
 static char *padded(const char *text, size_t size, size_t length)
 {
-    char *copy = calloc(1, length + 1);
+    char *copy = ls_alloc(length + 1);
 
-    LS_ASSERT(copy != NULL);
     memset(copy, ' ', length - size);
     memcpy(copy + length - size, text, size);
     return copy;

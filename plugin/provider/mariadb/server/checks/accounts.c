@@ -8,7 +8,7 @@
 #include "plugin/provider/mariadb/server/schema/digest.h"
 #include "plugin/sql/statement.h"
 
-#include "wsrep/base/assert.h"
+#include "wsrep/base/alloc.h"
 #include "wsrep/base/hash.h"
 #include "wsrep/os/thread.h"
 
@@ -34,8 +34,7 @@ static void add(void *ctx, const struct ls_object *o)
 
     if ((o->kind == LS_OBJECT_ACCOUNT || o->kind == LS_OBJECT_ROUTINE) &&
         (a->count == 0 || ls_object_compare(a->at, o) != 0)) {
-        a->at = realloc(a->at, (a->count + 1) * sizeof(*a->at));
-        LS_ASSERT(a->at != NULL);
+        a->at = ls_resize(a->at, (a->count + 1) * sizeof(*a->at));
         a->at[a->count++] = *o;
     }
 }

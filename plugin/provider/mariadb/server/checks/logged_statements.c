@@ -14,7 +14,7 @@
 #include "plugin/sql/statement.h"
 
 #include "plugin/binlog/events.h"
-#include "wsrep/base/assert.h"
+#include "wsrep/base/alloc.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -31,8 +31,7 @@ static void add_locked(void *ctx, const char *db, const char *table)
 {
     struct review *r = ctx;
 
-    r->locked = realloc(r->locked, (r->locked_count + 1) * sizeof(*r->locked));
-    LS_ASSERT(r->locked != NULL);
+    r->locked = ls_resize(r->locked, (r->locked_count + 1) * sizeof(*r->locked));
     struct ls_table_name *n = &r->locked[r->locked_count++];
     snprintf(n->db, sizeof(n->db), "%s", db);
     snprintf(n->table, sizeof(n->table), "%s", table);

@@ -9,7 +9,7 @@
 #include "plugin/server/constants.h"
 
 #include "wsrep/api/wsrep_api.h"
-#include "wsrep/base/assert.h"
+#include "wsrep/base/alloc.h"
 #include "wsrep/base/text.h"
 #include "wsrep/os/thread.h"
 
@@ -79,10 +79,9 @@ static bool find_table(void *connection, const struct ls_server_text *text, stru
 {
     const uint32_t len = text->length < HEAD_MAX ? (uint32_t)text->length : HEAD_MAX;
     const uint32_t room = len * UTF8MB3_MAX;
-    char *head = malloc(room);
+    char *head = ls_alloc_raw(room);
     unsigned errors = 0;
 
-    LS_ASSERT(head != NULL);
     uint32_t used = ls_symbols.convert(head, room, ls_symbols.utf8mb3, text->str, len,
                                        ls_symbols.client_charset(connection), &errors);
     bool found = names_locked(connection, head, used, t) ||

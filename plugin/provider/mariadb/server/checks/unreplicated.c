@@ -12,7 +12,7 @@
 #include "plugin/server/constants.h"
 #include "plugin/sql/rewrite.h"
 
-#include "wsrep/base/assert.h"
+#include "wsrep/base/alloc.h"
 
 #include <stdatomic.h>
 #include <stdlib.h>
@@ -38,9 +38,8 @@ static bool owns(int space, const char *db, const char *name, int type)
 
 static struct pending *add(const struct ls_table_name *object, const struct ls_table_name *key)
 {
-    struct pending *p = malloc(sizeof(*p));
+    struct pending *p = ls_alloc_raw(sizeof(*p));
 
-    LS_ASSERT(p != NULL);
     *p = (struct pending){.next = pending, .object = *object, .key = *key};
     pending = p;
     return p;

@@ -9,7 +9,7 @@
 #include "plugin/server/constants.h"
 #include "plugin/sql/head.h"
 
-#include "wsrep/base/assert.h"
+#include "wsrep/base/alloc.h"
 #include "wsrep/base/logger.h"
 #include "wsrep/base/text.h"
 #include "wsrep/os/thread.h"
@@ -262,8 +262,7 @@ static void note_connection(void *ctx, const struct ls_own_row *row)
     for (size_t i = SQL_RUNNING; i < row->count; i++) {
         c.uses_gtid |= column_is(row, i, "Slave_Pos") || column_is(row, i, "Current_Pos");
     }
-    l->at = realloc(l->at, (l->count + 1) * sizeof(*l->at));
-    LS_ASSERT(l->at != NULL);
+    l->at = ls_resize(l->at, (l->count + 1) * sizeof(*l->at));
     l->at[l->count++] = c;
 }
 

@@ -5,7 +5,7 @@
 #include "plugin/provider/mariadb/server/schema/frm_file.h"
 #include "plugin/provider/mariadb/server/session/session.h"
 
-#include "wsrep/base/assert.h"
+#include "wsrep/base/alloc.h"
 #include "wsrep/base/logger.h"
 #include "wsrep/os/file.h"
 #include "wsrep/os/thread.h"
@@ -59,14 +59,14 @@ static void remove_from_set(struct ls_table_set *set, size_t i)
 
 void ls_table_set_add(struct ls_table_set *set, const char *path, bool is_created)
 {
-    const struct ls_changed_table table = {strdup(path), ls_hash64(path, strlen(path)), is_created};
+    const struct ls_changed_table table = {ls_strdup(path), ls_hash64(path, strlen(path)),
+                                           is_created};
     const size_t old = find_in_set(set, path);
 
     if (old < set->count) {
         remove_from_set(set, old);
     }
-    set->at = realloc(set->at, (set->count + 1) * sizeof(*set->at));
-    LS_ASSERT(set->at != NULL && table.path != NULL);
+    set->at = ls_resize_array(set->at, set->count + 1, sizeof(*set->at));
     set->at[set->count++] = table;
 }
 
@@ -139,12 +139,10 @@ static void add_schema(int directory, const char *name)
 {
     const size_t i = first_schema(directory);
 
-    state.schemas = realloc(state.schemas, (state.schema_count + 1) * sizeof(*state.schemas));
-    LS_ASSERT(state.schemas != NULL);
+    state.schemas = ls_resize(state.schemas, (state.schema_count + 1) * sizeof(*state.schemas));
     memmove(&state.schemas[i + 1], &state.schemas[i],
             (state.schema_count++ - i) * sizeof(*state.schemas));
-    state.schemas[i] = (struct schema){directory, strdup(name)};
-    LS_ASSERT(state.schemas[i].name != NULL);
+    state.schemas[i] = (struct schema){directory, ls_strdup(name)};
 }
 
 static void remove_schema(size_t i)

@@ -4,6 +4,7 @@
 
 #include "plugin/provider/mariadb/server/schema/frm_file.h"
 
+#include "wsrep/base/alloc.h"
 #include "wsrep/base/assert.h"
 #include "wsrep/base/hash.h"
 
@@ -98,9 +99,8 @@ static const struct table *table_of(const struct ls_foreign_key_list *list, uint
 
 static void set_buckets(struct ls_foreign_key_list *list, size_t count)
 {
-    struct table **buckets = calloc(count, sizeof(struct table *));
+    struct table **buckets = ls_alloc_array(count, sizeof(struct table *));
 
-    LS_ASSERT(buckets != NULL);
     for (size_t i = 0; i < list->bucket_count; i++) {
         while (list->buckets[i] != NULL) {
             struct table *table = list->buckets[i];
@@ -122,16 +122,14 @@ static void add_end(struct ls_foreign_key_list *list, uint64_t name, struct end 
     }
     struct table **place = place_of(list, name);
     if (*place == NULL) {
-        *place = calloc(1, sizeof(**place));
-        LS_ASSERT(*place != NULL);
+        *place = ls_alloc(sizeof(**place));
         (*place)->name = name;
         list->table_count++;
     }
     struct table *table = *place;
     if (table->count == table->capacity) {
         table->capacity = table->capacity == 0 ? 2 : 2 * table->capacity;
-        table->ends = realloc(table->ends, table->capacity * sizeof(*table->ends));
-        LS_ASSERT(table->ends != NULL);
+        table->ends = ls_resize(table->ends, table->capacity * sizeof(*table->ends));
     }
     table->ends[table->count++] = end;
 }
@@ -157,9 +155,8 @@ static void remove_end(struct ls_foreign_key_list *list, uint64_t name, const st
 static void add_keys(struct ls_foreign_key_list *list, struct ls_foreign_key_array *keys)
 {
     for (size_t i = 0; i < keys->count; i++) {
-        struct key *key = malloc(sizeof(*key));
+        struct key *key = ls_alloc_raw(sizeof(*key));
 
-        LS_ASSERT(key != NULL);
         *key = (struct key){.is = keys->at[i],
                             .child = ls_foreign_keys_name(keys->at[i].child),
                             .parent = ls_foreign_keys_name(keys->at[i].parent),
@@ -183,9 +180,8 @@ static void free_key(struct key *key)
 
 struct ls_foreign_key_list *ls_foreign_key_list_make(struct ls_foreign_key_array *keys)
 {
-    struct ls_foreign_key_list *list = calloc(1, sizeof(*list));
+    struct ls_foreign_key_list *list = ls_alloc(sizeof(*list));
 
-    LS_ASSERT(list != NULL);
     set_buckets(list, BUCKETS_MIN + keys->count);
     add_keys(list, keys);
     return list;
@@ -383,8 +379,7 @@ static void read_values(struct key *key)
         !ls_frm_read_columns(is->child, is->columns + is->count, is->count, child)) {
         return;
     }
-    key->values = calloc(1, sizeof(*key->values));
-    LS_ASSERT(key->values != NULL);
+    key->values = ls_alloc(sizeof(*key->values));
     key->values->count = is->count;
     for (size_t i = 0; i < is->count; i++) {
         key->values->parent_columns[i] = (uint16_t)(parent[i].column - 1);
@@ -397,9 +392,8 @@ struct ls_fk_end *ls_foreign_key_list_ends(struct ls_foreign_key_list *list, uin
                                            size_t *count)
 {
     const struct table *table = table_of(list, name);
-    struct ls_fk_end *ends = calloc(table->count + 1, sizeof(*ends));
+    struct ls_fk_end *ends = ls_alloc_array(table->count + 1, sizeof(*ends));
 
-    LS_ASSERT(ends != NULL);
     *count = table->count;
     for (size_t i = 0; i < table->count; i++) {
         struct key *key = table->ends[i].key;
@@ -421,9 +415,8 @@ uint64_t *ls_foreign_key_list_relatives(const struct ls_foreign_key_list *list, 
                                         bool wants_parents, size_t *count)
 {
     const struct table *table = table_of(list, name);
-    uint64_t *relatives = calloc(table->count + 1, sizeof(*relatives));
+    uint64_t *relatives = ls_alloc_array(table->count + 1, sizeof(*relatives));
 
-    LS_ASSERT(relatives != NULL);
     *count = 0;
     for (size_t i = 0; i < table->count; i++) {
         const struct key *key = table->ends[i].key;
@@ -478,9 +471,8 @@ bool ls_foreign_key_list_lacks_columns(const struct ls_foreign_key_list *list, u
 
 uint64_t *ls_foreign_key_list_names(const struct ls_foreign_key_list *list, size_t *count)
 {
-    uint64_t *names = calloc(list->table_count + 1, sizeof(*names));
+    uint64_t *names = ls_alloc_array(list->table_count + 1, sizeof(*names));
 
-    LS_ASSERT(names != NULL);
     *count = 0;
     for (size_t i = 0; i < list->bucket_count; i++) {
         for (const struct table *table = list->buckets[i]; table != NULL; table = table->next) {

@@ -7,7 +7,7 @@
 
 #include "plugin/sql/references.h"
 #include "plugin/sql/rewrite.h"
-#include "wsrep/base/assert.h"
+#include "wsrep/base/alloc.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -47,10 +47,7 @@ void ls_foreign_key_array_free(struct ls_foreign_key_array *keys)
 
 static char *copy_of(const char *text)
 {
-    char *copy = strdup(text);
-
-    LS_ASSERT(copy != NULL);
-    return copy;
+    return ls_strdup(text);
 }
 
 /* Returns a new key whose columns are all NULL. */
@@ -59,15 +56,13 @@ static struct ls_foreign_key *append(struct ls_foreign_key_array *keys, const ch
 {
     if (keys->count == keys->capacity) {
         keys->capacity = keys->capacity == 0 ? 4 : 2 * keys->capacity;
-        keys->at = realloc(keys->at, keys->capacity * sizeof(*keys->at));
-        LS_ASSERT(keys->at != NULL);
+        keys->at = ls_resize(keys->at, keys->capacity * sizeof(*keys->at));
     }
     struct ls_foreign_key *key = &keys->at[keys->count++];
     *key = (struct ls_foreign_key){.child = copy_of(child), .parent = copy_of(parent)};
     if (count > 0 && count <= LS_INDEX_PARTS_MAX) {
         key->count = count;
-        key->columns = calloc(2 * count, sizeof(*key->columns));
-        LS_ASSERT(key->columns != NULL);
+        key->columns = ls_alloc_array(2 * count, sizeof(*key->columns));
     }
     return key;
 }
@@ -110,9 +105,8 @@ static void add_key(void *ctx, const struct ls_own_row *row)
 
     key->cascades = (strtoul(text_of(row, 4), NULL, 10) & ~LS_FOREIGN_NO_ACTION) != 0;
     if (j->keys->capacity != capacity) {
-        j->ids = realloc(j->ids, j->keys->capacity * sizeof(*j->ids));
+        j->ids = ls_resize(j->ids, j->keys->capacity * sizeof(*j->ids));
     }
-    LS_ASSERT(j->ids != NULL);
     j->ids[j->keys->count - 1] = (struct id){id_of(row), j->keys->count - 1};
 }
 

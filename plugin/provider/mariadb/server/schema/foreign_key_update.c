@@ -5,7 +5,7 @@
 #include "plugin/provider/mariadb/server/sql/local_sql.h"
 #include "plugin/server/constants.h"
 
-#include "wsrep/base/assert.h"
+#include "wsrep/base/alloc.h"
 #include "wsrep/os/clock.h"
 #include "wsrep/os/thread.h"
 
@@ -43,8 +43,7 @@ static void grow(struct ls_name_set *set)
     struct ls_name_set old = *set;
 
     set->capacity = old.capacity == 0 ? 16 : 2 * old.capacity;
-    set->slots = calloc(set->capacity, sizeof(*set->slots));
-    LS_ASSERT(set->slots != NULL);
+    set->slots = ls_alloc_array(set->capacity, sizeof(*set->slots));
     for (size_t i = 0; i < old.capacity; i++) {
         if (old.slots[i] != 0) {
             *slot_of(set, old.slots[i]) = old.slots[i];
@@ -82,10 +81,8 @@ void ls_name_set_free(struct ls_name_set *set)
 static void add_reading(struct ls_fk_update *u, const char *path, struct ls_foreign_key_array keys,
                         bool has_failed)
 {
-    u->readings = realloc(u->readings, (u->reading_count + 1) * sizeof(*u->readings));
-    LS_ASSERT(u->readings != NULL);
-    u->readings[u->reading_count] = (struct ls_fk_reading){strdup(path), keys, has_failed};
-    LS_ASSERT(u->readings[u->reading_count].path != NULL);
+    u->readings = ls_resize(u->readings, (u->reading_count + 1) * sizeof(*u->readings));
+    u->readings[u->reading_count] = (struct ls_fk_reading){ls_strdup(path), keys, has_failed};
     u->reading_count++;
 }
 
@@ -223,18 +220,16 @@ static bool read_all_changes(struct ls_fk_update *u)
 /* A table's traits include those of all tables that its cascades reach. */
 static void outdate_with_ancestors(struct ls_fk_update *u, uint64_t name)
 {
-    uint64_t *stack = malloc(sizeof(*stack));
+    uint64_t *stack = ls_alloc_raw(sizeof(*stack));
     size_t depth = 0, count;
 
-    LS_ASSERT(stack != NULL);
     stack[depth++] = name;
     while (depth > 0) {
         name = stack[--depth];
         if (ls_name_set_add(&u->outdated, name)) {
             uint64_t *parents = ls_foreign_key_list_relatives(u->list, name, true, &count);
 
-            stack = realloc(stack, (depth + count + 1) * sizeof(*stack));
-            LS_ASSERT(stack != NULL);
+            stack = ls_resize(stack, (depth + count + 1) * sizeof(*stack));
             memcpy(stack + depth, parents, count * sizeof(*stack));
             depth += count;
             free(parents);

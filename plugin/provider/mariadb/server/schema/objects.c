@@ -6,7 +6,7 @@
 #include "plugin/provider/mariadb/server/abi/symbols.h"
 #include "plugin/provider/mariadb/server/schema/definitions.h"
 
-#include "wsrep/base/assert.h"
+#include "wsrep/base/alloc.h"
 #include "wsrep/base/text.h"
 
 #include <stdio.h>
@@ -27,8 +27,7 @@ static char *convert(const char *text, size_t *len, unsigned collation)
         s->utf8mb3 == NULL) {
         return NULL;
     }
-    char *copy = malloc(LS_UTF8MB3_BYTES * *len);
-    LS_ASSERT(copy != NULL);
+    char *copy = ls_alloc_raw(LS_UTF8MB3_BYTES * *len);
     *len = s->convert(copy, (unsigned)(LS_UTF8MB3_BYTES * *len), s->utf8mb3, text, (unsigned)*len,
                       charset, &errors);
     return copy;

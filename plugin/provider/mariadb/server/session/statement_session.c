@@ -7,7 +7,7 @@
 #include "plugin/sql/clauses.h"
 #include "plugin/sql/rewrite.h"
 
-#include "wsrep/base/assert.h"
+#include "wsrep/base/alloc.h"
 #include "wsrep/base/cursor.h"
 #include "wsrep/base/text.h"
 
@@ -187,8 +187,7 @@ char *ls_statement_session_from_utf8(const char *utf8, size_t *len)
     if (s->convert == NULL || s->client_charset == NULL || s->utf8mb3 == NULL) {
         return NULL;
     }
-    char *copy = calloc(1, room + 1);
-    LS_ASSERT(copy != NULL);
+    char *copy = ls_alloc(room + 1);
     *len = s->convert(copy, (unsigned)room, s->client_charset(ls_server_connection()), utf8,
                       (unsigned)*len, s->utf8mb3, &errors);
     if (errors != 0) {
@@ -223,8 +222,7 @@ char *ls_statement_session_account(bool role)
     if (a.user.length + a.host.length == 0) {
         return NULL;
     }
-    char *name = malloc(2 * (a.user.length + a.host.length) + sizeof("``@``"));
-    LS_ASSERT(name != NULL);
+    char *name = ls_alloc_raw(2 * (a.user.length + a.host.length) + sizeof("``@``"));
     char *end = ls_sql_quote(name, a.user.str, a.user.length);
     if (!role) {
         end = ls_sql_quote(stpcpy(end, "@"), a.host.str, a.host.length);

@@ -6,6 +6,7 @@
 #include "plugin/provider/mariadb/server/sql/local_sql.h"
 #include "plugin/server/constants.h"
 
+#include "wsrep/base/alloc.h"
 #include "wsrep/base/assert.h"
 
 #include <stdint.h>
@@ -33,9 +34,8 @@ static bool fits(const unsigned char *object)
 
 bool ls_nested_objects_fit(void)
 {
-    unsigned char *object = malloc(STATEMENT_SIZE);
+    unsigned char *object = ls_alloc_raw(STATEMENT_SIZE);
 
-    LS_ASSERT(object != NULL);
     ls_symbols.begin_runnable(memset(object, UNTOUCHED, STATEMENT_SIZE),
                               (struct ls_server_text){"", 0});
     bool ok = fits(object);
@@ -57,9 +57,8 @@ const void *ls_nested_statement_functions(void)
 
 bool ls_nested_execute(const char *text, size_t len)
 {
-    void *statement = calloc(2, STATEMENT_SIZE);
+    void *statement = ls_alloc_array(2, STATEMENT_SIZE);
 
-    LS_ASSERT(statement != NULL);
     void *runnable = (char *)statement + STATEMENT_SIZE;
     ls_symbols.begin_runnable(runnable, (struct ls_server_text){text, len});
     ls_symbols.begin_statement(statement, ls_server_connection());
@@ -73,10 +72,9 @@ static char *convert(const char *text, size_t len, bool to_utf8, size_t *copy_le
 {
     const struct ls_symbols *s = &ls_symbols;
     void *connection = ls_server_connection();
-    char *copy = malloc(len * CHARACTER_MAX + 1);
+    char *copy = ls_alloc_raw(len * CHARACTER_MAX + 1);
     unsigned errors = 0;
 
-    LS_ASSERT(copy != NULL);
     if (connection == NULL || s->convert == NULL || s->client_charset == NULL ||
         s->utf8mb3 == NULL || len > UINT32_MAX / CHARACTER_MAX) {
         memcpy(copy, text, len);

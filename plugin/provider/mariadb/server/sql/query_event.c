@@ -5,6 +5,7 @@
 #include "plugin/server/constants.h"
 
 #include "plugin/binlog/events.h"
+#include "wsrep/base/alloc.h"
 #include "wsrep/base/assert.h"
 #include "wsrep/os/clock.h"
 
@@ -51,9 +52,8 @@ static void *create(const char *db, const uint64_t *sql_mode, const char *text, 
                     size_t *size)
 {
     const size_t room = QUERY_HEAD + VARIABLES_SIZE + SQL_MODE_SIZE + strlen(db) + 1 + len;
-    uint8_t *event = malloc(room);
+    uint8_t *event = ls_alloc_raw(room);
 
-    LS_ASSERT(event != NULL);
     struct ls_writer w = ls_writer_init(event, room);
     ls_put_u32(&w, (uint32_t)(ls_clock_wall_ms() / 1000));
     ls_put_u8(&w, LS_EVENT_QUERY);
