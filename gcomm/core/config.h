@@ -15,7 +15,7 @@
 
 /* The cluster format (rule 27, versions): the newest that this release supports, and the oldest.
  * Read docs/internals/formats.md before you add one. */
-#define LS_RECORD_FORMAT 9
+#define LS_RECORD_FORMAT 10
 #define LS_RECORD_FORMAT_LOWEST 2
 #define LS_FORMAT_EARLY_VOTE 4    /* the first with ls_member.early_vote */
 #define LS_FORMAT_INCONSISTENT 5  /* the first with LS_ABSENCE_INCONSISTENT */

@@ -31,7 +31,7 @@
  * 4fc6e78 ignores the bytes from 176 on and writes zeros, 0a71a58 those from 200 on,
  * 983d4120 those from 224 on, and 9404e66b those from 368 on.
  *
- * Formats 1 to 8 have the same layout. The file's format is one less than the cluster's, so that a
+ * Formats 1 to 9 have the same layout. The file's format is one less than the cluster's, so that a
  * release which cannot read the log beside it refuses to start and leaves that log alone.
  *
  * A slot lies in one sector of common disks, and in one page: a killed process never leaves part of
@@ -52,7 +52,7 @@
 
 #define MAGIC "LOCKSTID"
 #define FORMAT_LOWEST 1
-#define FORMAT 8
+#define FORMAT (LS_RECORD_FORMAT - 1)
 #define SLOT_BYTES 512
 #define SLOT_DISTANCE 4096
 #define FILE_BYTES (2 * SLOT_DISTANCE)

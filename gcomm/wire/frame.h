@@ -23,7 +23,7 @@
 
 /* What this build speaks; docs/internals/formats.md says how to change it. */
 #define LS_WIRE_VERSION_MIN 2
-#define LS_WIRE_VERSION_MAX 9
+#define LS_WIRE_VERSION_MAX 10
 #define LS_FRAME_VERSION 1 /* of greetings, refusals and signals, for ever */
 
 #define LS_FRAME_HEADER_SIZE 24

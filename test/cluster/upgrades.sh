@@ -55,7 +55,7 @@ upgrade_as_documented() {
     load_start raising 2 t.k
     must load_grows raising
     expect "upgrade-format works under writes" ctl_exits 0 1 upgrade-format --yes
-    for i in 1 2 3; do expect "node$i has format 9" wait_until 10 has_format "$i" 9; done
+    for i in 1 2 3; do expect "node$i has format 10" wait_until 10 has_format "$i" 10; done
     must load_grows raising
     load_stop raising
 

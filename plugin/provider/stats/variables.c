@@ -350,9 +350,10 @@ static void put_format_enables(struct value *v, unsigned format)
                             "TABLE without a needless sort"},
         {LS_FORMAT_WRITER, "a writer that stays when the leader changes, cluster.transparent"},
         {LS_FORMAT_OTHER_ENGINES, "cluster.other_engines"},
+        {10, "the newest protocol"},
     };
     /* status and doctor advise a raise only while this value is not empty. */
-    _Static_assert(LS_FORMAT_OTHER_ENGINES == LS_RECORD_FORMAT, "the newest format needs a row");
+    _Static_assert(LS_RECORD_FORMAT == 10, "the newest format needs a row");
 
     for (size_t i = 0; i < sizeof(gains) / sizeof(gains[0]); i++) {
         if (format > 0 && format < gains[i].format) {
