@@ -40,7 +40,7 @@ static bool find_record(const char *ending, char path[PATH_MAX])
     return false;
 }
 
-static unsigned read_admitted(void)
+static ls_guarantee_set read_admitted(void)
 {
     const char *trial = getenv(LS_CHECKED_BUILDS_TRIAL);
     struct ls_error err = {0};
@@ -60,13 +60,13 @@ static unsigned read_admitted(void)
                 err.text);
         return LS_PATCHES_NONE;
     }
-    const unsigned admitted = ls_guarantees_complete_in(text);
+    const ls_guarantee_set admitted = ls_guarantees_complete_in(text);
     free(text);
     return admitted;
 }
 
 /* What belongs to no guarantee has no check, so it takes a server that has passed all on safety. */
-static bool is_safe_throughout(unsigned admitted)
+static bool is_safe_throughout(ls_guarantee_set admitted)
 {
     for (const struct ls_guarantee_row *g = ls_guarantees; g->name != NULL; g++) {
         if ((admitted & g->bit) == 0 && g->bit != LS_FOR_REDO &&
@@ -79,7 +79,7 @@ static bool is_safe_throughout(unsigned admitted)
 
 void ls_admission_decide_patches(const struct ls_provider_settings *settings)
 {
-    unsigned admitted = LS_PATCHES_ALL;
+    ls_guarantee_set admitted = LS_PATCHES_ALL;
 
     ls_series_permit_nearest(false);
     ls_series_identify();

@@ -25,11 +25,11 @@ static ls_mutex lock = LS_MUTEX_STATIC; /* for `missing` and `notes` after init 
 
 /* What is missing for one guarantee. */
 struct list {
-    unsigned bit;
+    ls_guarantee_set bit;
     char text[LS_COMPAT_TEXT_SIZE / 16];
 };
 
-static void add(void *ctx, const char *what, unsigned needed_for)
+static void add(void *ctx, const char *what, ls_guarantee_set needed_for)
 {
     struct list *l = ctx;
     size_t used = strlen(l->text);
@@ -111,8 +111,8 @@ static bool is_admitted(const struct ls_guarantee_row *g)
 
 /* Lists what this server lacks for the admitted guarantees among these. why: follows the name of a
  * missing hook. */
-static void list_lost(const struct ls_innodb *innodb, unsigned among, const char *why, char *out,
-                      size_t size)
+static void list_lost(const struct ls_innodb *innodb, ls_guarantee_set among, const char *why,
+                      char *out, size_t size)
 {
     out[0] = '\0';
     for (const struct ls_guarantee_row *g = ls_guarantees; g->name != NULL; g++) {
@@ -129,7 +129,7 @@ static void list_lost(const struct ls_innodb *innodb, unsigned among, const char
 
 static void list_missing(const struct ls_innodb *innodb, char out[LS_COMPAT_TEXT_SIZE])
 {
-    list_lost(innodb, ~(unsigned)LS_FOR_REDO, "", out, LS_COMPAT_TEXT_SIZE);
+    list_lost(innodb, ~(ls_guarantee_set)LS_FOR_REDO, "", out, LS_COMPAT_TEXT_SIZE);
 }
 
 static void list_omitted(char out[LS_COMPAT_OMITTED_SIZE])

@@ -63,9 +63,9 @@ const struct ls_guarantee_row ls_guarantees[] = {
     {0},
 };
 
-static unsigned named_in(const char *list)
+static ls_guarantee_set named_in(const char *list)
 {
-    unsigned named = 0;
+    ls_guarantee_set named = 0;
 
     for (list += strspn(list, SEPARATORS); *list != '\0'; list += strspn(list, SEPARATORS)) {
         const size_t len = strcspn(list, SEPARATORS);
@@ -78,14 +78,14 @@ static unsigned named_in(const char *list)
     return named;
 }
 
-unsigned ls_guarantees_complete_in(const char *list)
+ls_guarantee_set ls_guarantees_complete_in(const char *list)
 {
-    unsigned complete = named_in(list), before = 0;
+    ls_guarantee_set complete = named_in(list), before = 0;
 
     while (complete != before) {
         before = complete;
         for (const struct ls_guarantee_row *g = ls_guarantees; g->name != NULL; g++) {
-            complete &= (g->needs & ~complete) != 0 ? ~g->bit : ~0U;
+            complete &= (g->needs & ~complete) != 0 ? ~g->bit : LS_PATCHES_ALL;
         }
     }
     return complete;

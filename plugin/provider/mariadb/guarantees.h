@@ -2,13 +2,13 @@
 #ifndef LS_PROVIDER_MARIADB_GUARANTEES_H
 #define LS_PROVIDER_MARIADB_GUARANTEES_H
 
-#include <stdbool.h>
+#include "plugin/provider/mariadb/server/abi/patches.h"
 
 struct ls_guarantee_row {
-    unsigned bit;     /* enum ls_guarantee */
-    const char *name; /* also of its check in lockstepctl test-server */
+    ls_guarantee_set bit; /* enum ls_guarantee */
+    const char *name;     /* also of its check in lockstepctl test-server */
     const char *loss;
-    unsigned needs; /* the guarantees without which it is not admitted */
+    ls_guarantee_set needs; /* the guarantees without which it is not admitted */
 };
 
 /* The worst come first, because the error log cuts long lines. A row without a name ends it. */
@@ -16,6 +16,6 @@ extern const struct ls_guarantee_row ls_guarantees[];
 
 /* Returns the guarantees that a list names, without those that need one which it lacks. Commas or
  * blanks separate the names, and an unknown name is skipped. */
-unsigned ls_guarantees_complete_in(const char *list);
+ls_guarantee_set ls_guarantees_complete_in(const char *list);
 
 #endif

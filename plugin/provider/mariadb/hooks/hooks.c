@@ -33,8 +33,8 @@ struct hook {
     const char *name;
     bool (*install)(void); /* verifies the place, and returns whether the hook is in it */
     enum ls_hook_stage stage;
-    bool repeated;       /* a starting server takes the place back, so each call installs it */
-    unsigned guarantees; /* which are reported as lost without it */
+    bool repeated; /* a starting server takes the place back, so each call installs it */
+    ls_guarantee_set guarantees; /* which are reported as lost without it */
     const char *replaces, *purpose, *verified, *without;
     const char *check; /* of lockstepctl test-server, which fails without it */
 };
@@ -288,9 +288,9 @@ static const struct hook hooks[] = {
 static ls_mutex lock = LS_MUTEX_STATIC;
 static enum { UNTRIED, INSTALLED, MISSING } states[HOOKS];
 
-static void note_missing_call(void *lost, const char *symbol, unsigned guarantees)
+static void note_missing_call(void *lost, const char *symbol, ls_guarantee_set guarantees)
 {
-    *(unsigned *)lost |=
+    *(ls_guarantee_set *)lost |=
         strncmp(symbol, LS_VIRTUAL_TABLES, strlen(LS_VIRTUAL_TABLES)) != 0 ? guarantees : 0;
 }
 
@@ -298,9 +298,9 @@ static void note_missing_call(void *lost, const char *symbol, unsigned guarantee
  * guarantee unchecked, and verifies only its virtual tables itself. */
 static bool is_usable(const struct hook *h)
 {
-    unsigned lost = 0;
+    ls_guarantee_set lost = 0;
 
-    if ((h->guarantees & ~(unsigned)LS_FOR_TRANSPARENT) == 0) {
+    if ((h->guarantees & ~(ls_guarantee_set)LS_FOR_TRANSPARENT) == 0) {
         ls_symbols_each_missing(note_missing_call, &lost);
     }
     return ls_patches_permit(h->guarantees) && (lost & h->guarantees) == 0;
@@ -329,7 +329,7 @@ bool ls_hooks_have(const char *name)
     return is_installed;
 }
 
-void ls_hooks_each_missing(void (*fn)(void *ctx, const char *what, unsigned guarantees), void *ctx)
+void ls_hooks_each_missing(ls_missing_fn *fn, void *ctx)
 {
     ls_mutex_lock(&lock);
     for (size_t i = 0; i < HOOKS; i++) {

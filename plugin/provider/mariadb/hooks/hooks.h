@@ -2,7 +2,7 @@
 #ifndef LS_PROVIDER_MARIADB_HOOKS_HOOKS_H
 #define LS_PROVIDER_MARIADB_HOOKS_HOOKS_H
 
-#include <stdbool.h>
+#include "plugin/provider/mariadb/server/abi/patches.h"
 
 enum ls_hook_stage {
     LS_HOOKS_AT_INIT,    /* the symbols are loaded */
@@ -17,6 +17,6 @@ void ls_hooks_install(enum ls_hook_stage stage);
 bool ls_hooks_have(const char *name);
 
 /* Calls fn for each hook that was left out, with the guarantees (symbols.h) that need it. */
-void ls_hooks_each_missing(void (*fn)(void *ctx, const char *what, unsigned guarantees), void *ctx);
+void ls_hooks_each_missing(ls_missing_fn *fn, void *ctx);
 
 #endif

@@ -1,8 +1,6 @@
 /* Looks up the symbols of symbols.h in the process that has loaded the provider. */
 #include "plugin/provider/mariadb/server/abi/symbols.h"
 
-#include "plugin/provider/mariadb/server/abi/patches.h"
-
 #include "wsrep/os/process.h"
 #include "wsrep/os/thread.h"
 
@@ -15,7 +13,7 @@
 #define COUNTER_OFFSET_MAX 65536 /* in a session's status; an address is larger */
 
 struct entry {
-    unsigned guarantees;
+    ls_guarantee_set guarantees;
     const char *field;
     const char *symbol;
     size_t offset;
@@ -188,8 +186,7 @@ static bool is_renamed(const struct entry *a, const struct entry *b)
     return strncmp(a->field, b->field, len) == 0 && strcmp(b->field + len, "_11") == 0;
 }
 
-void ls_symbols_each_missing(void (*fn)(void *ctx, const char *symbol, unsigned guarantees),
-                             void *ctx)
+void ls_symbols_each_missing(ls_missing_fn *fn, void *ctx)
 {
     for (size_t i = 0; i < ENTRIES; i++) {
         const struct entry *e = &entries[i];
@@ -203,14 +200,14 @@ void ls_symbols_each_missing(void (*fn)(void *ctx, const char *symbol, unsigned 
     }
 }
 
-static void note_lost(void *lost, const char *symbol, unsigned guarantees)
+static void note_lost(void *lost, const char *symbol, ls_guarantee_set guarantees)
 {
-    *(unsigned *)lost |= guarantees;
+    *(ls_guarantee_set *)lost |= guarantees;
 }
 
-bool ls_symbols_cover(unsigned guarantees)
+bool ls_symbols_cover(ls_guarantee_set guarantees)
 {
-    unsigned lost = 0;
+    ls_guarantee_set lost = 0;
 
     ls_symbols_each_missing(note_lost, &lost);
     return (lost & guarantees) == 0;

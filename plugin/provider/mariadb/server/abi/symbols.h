@@ -5,45 +5,47 @@
 #ifndef LS_PROVIDER_MARIADB_SERVER_ABI_SYMBOLS_H
 #define LS_PROVIDER_MARIADB_SERVER_ABI_SYMBOLS_H
 
+#include "plugin/provider/mariadb/server/abi/patches.h"
 #include "plugin/provider/mariadb/server/abi/structs.h"
 
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
-/* What the symbols are needed for. compat.c has each one's name, and what is lost with it. */
+/* What the symbols are needed for. guarantees.c has each one's name, and what is lost with it. A
+ * new one takes any free bit below 63: GCC and Clang widen an enum as C23 does. */
 enum ls_guarantee {
-    LS_FOR_ROLLBACK = 1 << 0,
-    LS_FOR_REFUSED_DDL = 1 << 1,
-    LS_FOR_KILL = 1 << 2,
-    LS_FOR_DEADLOCK = 1 << 3,
-    LS_FOR_DURABILITY = 1 << 4,
-    LS_FOR_LOCK_RETRY = 1 << 5,
-    LS_FOR_RECOVERY = 1 << 6,
-    LS_FOR_PURGE = 1 << 7,
-    LS_FOR_EARLY_REFUSAL = 1 << 8,
-    LS_FOR_GTID = 1 << 9,
-    LS_FOR_READ_ONLY = 1 << 10,
-    LS_FOR_WAITS = 1 << 11,
-    LS_FOR_REPLACE = 1 << 12,
-    LS_FOR_SINGLE_SYNC = 1 << 13,
-    LS_FOR_BACKUP = 1 << 14,
-    LS_FOR_SEARCH = 1 << 15,
-    LS_FOR_KEYS = 1 << 16,
-    LS_FOR_IDS = 1 << 17, /* these five are the parts of cluster.transparent */
-    LS_FOR_LOCKS = 1 << 18,
-    LS_FOR_SEQUENCES = 1 << 19,
-    LS_FOR_TABLES = 1 << 28,
-    LS_FOR_EVENTS = 1 << 30,
-    LS_FOR_ANSWERS = 1 << 25,
-    LS_FOR_ALTER = 1 << 20,
-    LS_FOR_TRIGGERS = 1 << 21,
-    LS_FOR_STREAMS = 1 << 22,
-    LS_FOR_EQUAL_DDL = 1 << 23,
-    LS_FOR_DIGESTS = 1 << 27,
-    LS_FOR_BUILD = 1 << 24,
-    LS_FOR_BINLOG = 1 << 26,
-    LS_FOR_REDO = 1 << 29,
+    LS_FOR_ROLLBACK = 1ULL << 0,
+    LS_FOR_REFUSED_DDL = 1ULL << 1,
+    LS_FOR_KILL = 1ULL << 2,
+    LS_FOR_DEADLOCK = 1ULL << 3,
+    LS_FOR_DURABILITY = 1ULL << 4,
+    LS_FOR_LOCK_RETRY = 1ULL << 5,
+    LS_FOR_RECOVERY = 1ULL << 6,
+    LS_FOR_PURGE = 1ULL << 7,
+    LS_FOR_EARLY_REFUSAL = 1ULL << 8,
+    LS_FOR_GTID = 1ULL << 9,
+    LS_FOR_READ_ONLY = 1ULL << 10,
+    LS_FOR_WAITS = 1ULL << 11,
+    LS_FOR_REPLACE = 1ULL << 12,
+    LS_FOR_SINGLE_SYNC = 1ULL << 13,
+    LS_FOR_BACKUP = 1ULL << 14,
+    LS_FOR_SEARCH = 1ULL << 15,
+    LS_FOR_KEYS = 1ULL << 16,
+    LS_FOR_ANSWERS = 1ULL << 17,
+    LS_FOR_ALTER = 1ULL << 18,
+    LS_FOR_TRIGGERS = 1ULL << 19,
+    LS_FOR_STREAMS = 1ULL << 20,
+    LS_FOR_EQUAL_DDL = 1ULL << 21,
+    LS_FOR_DIGESTS = 1ULL << 22,
+    LS_FOR_BUILD = 1ULL << 23,
+    LS_FOR_BINLOG = 1ULL << 24,
+    LS_FOR_REDO = 1ULL << 25,
+    LS_FOR_IDS = 1ULL << 58, /* these five are the parts of cluster.transparent */
+    LS_FOR_LOCKS = 1ULL << 59,
+    LS_FOR_SEQUENCES = 1ULL << 60,
+    LS_FOR_TABLES = 1ULL << 61,
+    LS_FOR_EVENTS = 1ULL << 62,
 };
 
 #define LS_FOR_CONNECTION                                                                          \
@@ -478,8 +480,7 @@ void ls_symbols_load(void);
 void *ls_symbols_load_plugin(const char *file);
 
 /* Calls fn for each symbol that is needed and was not found. */
-void ls_symbols_each_missing(void (*fn)(void *ctx, const char *symbol, unsigned guarantees),
-                             void *ctx);
+void ls_symbols_each_missing(ls_missing_fn *fn, void *ctx);
 
 /* Whether the server exports this address under a name that begins so. */
 bool ls_symbols_is_named(const void *address, const char *prefix);
@@ -488,6 +489,6 @@ bool ls_symbols_is_named(const void *address, const char *prefix);
 size_t ls_symbols_size(const void *address);
 
 /* Whether these guarantees are admitted (patches.h), and all their symbols were found. */
-bool ls_symbols_cover(unsigned guarantees);
+bool ls_symbols_cover(ls_guarantee_set guarantees);
 
 #endif
