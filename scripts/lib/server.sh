@@ -13,7 +13,7 @@
 
 : "${PROVIDER:=$LS_ROOT/build/liblockstep.so}"
 : "${SST:=rsync}"
-: "${THREADS:=4}"
+: "${THREADS:=$(sed -n 's/^wsrep_slave_threads=//p' "$LS_ROOT/scripts/lib/init.cnf")}"
 : "${CLUSTER:=lockstep_test}"
 : "${NODES:=3}"
 : "${NODE_OPTIONS:=}"
@@ -163,11 +163,7 @@ max-connections=300
 performance-schema=OFF
 innodb-log-file-size=16M
 innodb-buffer-pool-size=64M
-innodb-flush-log-at-trx-commit=0
-innodb-autoinc-lock-mode=2
-default-storage-engine=InnoDB
-binlog-format=ROW
-wsrep-on=ON
+$(sed '/^#/d; /^wsrep_slave_threads/d; s/_/-/g' "$LS_ROOT/scripts/lib/init.cnf")
 loose-plugin-wsrep-provider=OFF
 wsrep-provider=$LS_WORK/provider.so
 wsrep-cluster-name=$CLUSTER

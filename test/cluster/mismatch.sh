@@ -15,6 +15,7 @@ mismatch_cluster() {
     must with_plugin
     must gcc -shared -fPIC -o "$LS_WORK/hold_ddl.so" "$LS_ROOT/test/cluster/hold_ddl.c"
     NODE_PRELOAD=$LS_WORK/hold_ddl.so
+    ignoring_ddl_errors
     must cluster_start 3
     read -r odd good other <<<"$(for i in 1 2 3; do echo "$(status $i wsrep_gcomm_uuid) $i"; done | LC_ALL=C sort | cut -d ' ' -f 2 | xargs)"
     must sql 1 "CREATE DATABASE d; CREATE TABLE d.t (id INT PRIMARY KEY); CREATE TABLE d.later LIKE d.t"

@@ -171,6 +171,8 @@ ls_test(test_alter_change SOURCES ctl/test_alter_change.c LINK ls_ctl PkgConfig:
 ls_test(test_ctl_remove SOURCES ctl/test_remove.c LINK ls_ctl PkgConfig::CMOCKA)
 ls_test(test_ctl_wait SOURCES ctl/test_wait.c LINK ls_ctl PkgConfig::CMOCKA)
 ls_test(test_option_edits SOURCES ctl/test_option_edits.c LINK ls_ctl PkgConfig::CMOCKA)
+ls_test(test_init_settings SOURCES ctl/test_init_settings.c LINK ls_ctl PkgConfig::CMOCKA)
+target_compile_definitions(test_init_settings PRIVATE INIT_CNF="${CMAKE_SOURCE_DIR}/scripts/lib/init.cnf")
 ls_test(test_ctl_text SOURCES ctl/test_text.c LINK ls_ctl PkgConfig::CMOCKA)
 ls_test(test_ctl_changes SOURCES ctl/test_changes.c LINK log_fixture ls_ctl PkgConfig::CMOCKA)
 ls_test(test_ctl_history SOURCES ctl/test_history.c LINK ls_ctl PkgConfig::CMOCKA)

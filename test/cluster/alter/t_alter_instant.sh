@@ -7,6 +7,7 @@
 . "$(dirname "$0")/ctl.sh"
 # shellcheck source=test/cluster/alter.sh
 . "$(dirname "$0")/alter.sh"
+ignoring_ddl_errors
 test_begin
 must cluster_start 2
 

@@ -12,6 +12,7 @@ div-precision-increment=7
 default-week-format=3
 default-regex-flags=DOTALL,UNGREEDY
 lc-time-names=de_DE"
+ignoring_ddl_errors
 NODE_OPTIONS="gcache.size=8M;cluster.managed=no" # no commit may sync InnoDB
 must cluster_start 2
 store=$LS_WORK/archive

@@ -9,6 +9,7 @@ stays_quiet() { ! wait_until "$1" has_obstacle >/dev/null && eventually backups_
 backup_ends_it() { exits_with 0 connected 2 backup && eventually eval '! has_obstacle' && stays_quiet 5; }
 damage() { alone 3 "UPDATE t.a SET v = v + 1 WHERE id = 1"; }
 
+ignoring_ddl_errors
 test_begin
 must with_plugin
 must gcc -shared -fPIC -o "$LS_WORK/hold_ddl.so" hold_ddl.c

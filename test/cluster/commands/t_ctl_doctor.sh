@@ -3,6 +3,7 @@
 # shellcheck source=test/cluster/doctor.sh
 . "$(dirname "$0")/doctor.sh"
 NODE_OPTIONS="read.mode=quorum" # for the check of causal reads
+ignoring_ddl_errors
 test_begin
 must with_plugin
 must cluster_start 2

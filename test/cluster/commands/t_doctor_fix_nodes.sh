@@ -2,6 +2,7 @@
 # Follows doctor's fixes for members and their software: each finding goes, and the nodes are equal afterwards.
 # shellcheck source=test/cluster/doctor.sh
 . "$(dirname "$0")/doctor.sh"
+ignoring_ddl_errors
 test_begin
 must spaces_make 3
 must with_plugin

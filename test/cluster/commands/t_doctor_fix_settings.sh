@@ -3,6 +3,7 @@
 # shellcheck source=test/cluster/doctor.sh
 . "$(dirname "$0")/doctor.sh"
 profile_without binlog "only one node is to have a binary log"
+ignoring_ddl_errors
 test_begin
 must with_plugin
 must cluster_prepare 2

@@ -4,6 +4,7 @@
 # shellcheck shell=bash source=test/cluster/scrub.sh
 . "$(dirname "$0")/scrub.sh"
 THREADS=1 # so that one lock holds back all that a node applies
+ignoring_ddl_errors
 test_begin
 must with_plugin
 must cluster_start 3

@@ -3,6 +3,7 @@
 . "$(dirname "$0")/lib.sh"
 # shellcheck source=test/cluster/ahead.sh
 . "$(dirname "$0")/ahead.sh"
+ignoring_ddl_errors
 ahead_begin
 must cluster_start 3
 must ahead_table

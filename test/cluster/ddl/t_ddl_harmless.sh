@@ -1,6 +1,7 @@
 # Statements that end differently on the nodes, or depend on one node, and yet need no refusal and cost no node its data.
 # shellcheck shell=bash source=test/cluster/prevent.sh
 . "$(dirname "$0")/prevent.sh"
+ignoring_ddl_errors
 test_begin
 must with_plugin
 must cluster_start 3

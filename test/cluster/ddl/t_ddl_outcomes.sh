@@ -3,6 +3,7 @@
 # shellcheck source=test/cluster/streams.sh
 . "$(dirname "$0")/streams.sh"
 . "$(dirname "$0")/ctl.sh"
+ignoring_ddl_errors
 test_begin
 must with_plugin
 must cluster_start 3

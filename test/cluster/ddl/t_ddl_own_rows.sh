@@ -1,6 +1,7 @@
 # DDL that fails on rows which are not replicated votes no node out, because its SST would erase their only copy.
 # shellcheck source=test/cluster/prevent.sh
 . "$(dirname "$0")/prevent.sh"
+ignoring_ddl_errors
 test_begin
 must with_plugin
 must cluster_start 3

@@ -2,7 +2,6 @@
 # that server leaves; with the server's default the difference would stay and nobody would hear of it.
 . "$(dirname "$0")/lib.sh"
 test_begin
-NODE_CNF="wsrep-ignore-apply-errors=3"
 must cluster_start 3
 must sql 1 "CREATE DATABASE d"
 out() { [ "$(status "$1" wsrep_cluster_status)" = Disconnected ]; }

@@ -2,6 +2,7 @@
 # A statement fails on a node during its IST, after the other node has restarted and forgotten its own outcome.
 # shellcheck source=test/cluster/mismatch.sh
 . "$(dirname "$0")/mismatch.sh"
+ignoring_ddl_errors
 test_begin
 must with_plugin
 must cluster_start 2
