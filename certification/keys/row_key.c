@@ -1,7 +1,6 @@
 /* Derives the keys of a row from its index's shape and its table's traits. */
 #include "certification/keys/row_key.h"
 
-#include "certification/keys/pad_space.h"
 #include "wsrep/base/assert.h"
 
 #define DIGEST_SIZE 16 /* the key of a row that has no unique value */
@@ -54,20 +53,7 @@ static enum ls_rc add_if_shorter(struct ls_ws_builder *b, const struct ls_row_ke
     return row.len < key->parts[LS_KEY_ROW].len ? add_as(b, key, row) : LS_OK;
 }
 
-static bool format_3_needs(const struct ls_key_shape *shape, enum ls_pad_space kind)
-{
-    if (shape->trim == LS_TRIM_BYTES) {
-        return true;
-    }
-    if (ls_key_shape_has(shape, LS_SPACE_20)) {
-        return kind == LS_PAD_SPACE_BYTES;
-    }
-    return kind ==
-           (ls_key_shape_has(shape, LS_SPACE_000020) ? LS_PAD_SPACE_POINTS : LS_PAD_SPACE_WEIGHTS);
-}
-
-static enum ls_rc add_equals(struct ls_ws_builder *b, const struct ls_row_key *key,
-                             bool for_format_3)
+static enum ls_rc add_equals(struct ls_ws_builder *b, const struct ls_row_key *key)
 {
     const struct ls_key_shape *shape = &key->shape;
     const uint8_t *row = key->parts[LS_KEY_ROW].data;
@@ -82,17 +68,10 @@ static enum ls_rc add_equals(struct ls_ws_builder *b, const struct ls_row_key *k
     if (rc == LS_OK && ls_key_shape_fold(shape, shorter, trimmed.len)) {
         rc = add_as(b, key, trimmed);
     }
-    const int kinds = shape->trim != LS_TRIM_NOTHING && for_format_3 ? LS_PAD_SPACE_KINDS : 0;
-    for (int kind = 0; kind < kinds && rc == LS_OK; kind++) {
-        if (format_3_needs(shape, (enum ls_pad_space)kind)) {
-            trimmed.len = ls_pad_space_drop((enum ls_pad_space)kind, row, len, shorter);
-            rc = add_if_shorter(b, key, trimmed);
-        }
-    }
     return rc;
 }
 
-enum ls_rc ls_row_key_add(struct ls_ws_builder *b, const struct ls_row_key *key, bool for_format_3)
+enum ls_rc ls_row_key_add(struct ls_ws_builder *b, const struct ls_row_key *key)
 {
     const enum ls_rc rc = add_as(b, key, key->parts[LS_KEY_ROW]);
 
@@ -101,5 +80,5 @@ enum ls_rc ls_row_key_add(struct ls_ws_builder *b, const struct ls_row_key *key,
     }
     return ls_key_shape_is_cut(&key->shape, key->parts[LS_KEY_ROW].len)
                ? ls_row_key_exclude_table(b, key)
-               : add_equals(b, key, for_format_3);
+               : add_equals(b, key);
 }

@@ -25,10 +25,9 @@ bool ls_row_key_is_secondary_reference(const struct ls_row_key *key,
  * out. No order depends on it, because a table with a foreign key to such an index is not plain. */
 bool ls_row_key_names_row(const struct ls_row_key *key, const struct ls_table_traits *table);
 
-/* Adds the key to a write-set, and the same key without trailing spaces. With for_format_3, it also
- * adds the keys that older releases look for (pad_space.h). If the server may have cut the key, it
- * adds an exclusive table key in place of those further ones. */
-enum ls_rc ls_row_key_add(struct ls_ws_builder *b, const struct ls_row_key *key, bool for_format_3);
+/* Adds the key to a write-set, and the same key without trailing spaces. If the server may have cut
+ * the key, it adds an exclusive table key in place of those further ones. */
+enum ls_rc ls_row_key_add(struct ls_ws_builder *b, const struct ls_row_key *key);
 
 /* Adds a reference to the key's table, so that the write-set still conflicts with DDL on it. Call
  * it in place of ls_row_key_add() for a key that is left out. */

@@ -130,6 +130,7 @@ enum ls_rc ls_engine_create(const struct ls_engine_options *opt,
     }
     e->state_open = true; /* close it cleanly even if the engine never connects */
     e->stats.id = e->identity.id;
+    e->stats.format = e->identity.raised_to; /* until the core has a configuration */
     e->stats.incarnation = e->identity.incarnation;
     *out = e;
     return LS_OK;

@@ -4,7 +4,6 @@
 
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/proxy_clients.h"
-#include "plugin/provider/node/writer.h"
 
 #include "wsrep/base/logger.h"
 #include "wsrep/os/clock.h"
@@ -82,10 +81,10 @@ static void watch_flow(struct ls_provider *p, struct ls_engine_events *w,
 
 static void follow_role(struct ls_provider *p, const struct ls_engine_stats *s)
 {
-    bool has_writer = s->primary && !ls_uuid_is_zero(ls_writer_id(s));
+    bool has_writer = s->primary && !ls_uuid_is_zero(&s->writer.id);
 
     ls_mutex_lock(&p->lock);
-    bool is_writer = has_writer && ls_uuid_equal(&p->cluster.self, ls_writer_id(s));
+    bool is_writer = has_writer && ls_uuid_equal(&p->cluster.self, &s->writer.id);
     ls_mutex_unlock(&p->lock);
     ls_proxy_clients_follow(is_writer, has_writer && !is_writer);
 }

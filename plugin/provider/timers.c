@@ -112,8 +112,7 @@ static void recommend_lease(struct ls_provider *p)
     r->causal_reads = reads;
     r->causal_reads_us = now_us;
     ls_mutex_lock(&p->lock);
-    r->lease_recommended = rate >= READS_MANY && !p->settings.read_lease &&
-                           (!p->settings.read_auto || p->cluster.config.format < LS_FORMAT_READERS);
+    r->lease_recommended = rate >= READS_MANY && !p->settings.read_lease && !p->settings.read_auto;
     ls_mutex_unlock(&p->lock);
     if (r->lease_recommended) {
         ls_info("This node serves %llu reads a second with wsrep_sync_wait, and each waits for a "
@@ -164,17 +163,14 @@ void ls_timers_report(void *ctx, struct ls_report *out)
     }
     out->calm_at = ls_change_idle_seqno(p);
     out->drained = p->root->disabled || ls_server_rejects_queries();
-    out->no_replica =
-        ls_node_format(p) >= LS_FORMAT_REPLICA_REPORT && ls_server_replicas() == LS_REPLICAS_NONE;
-    out->split_writes =
-        ls_node_format(p) >= LS_FORMAT_REPLICA_REPORT && ls_proxy_clients_are_split();
+    out->no_replica = ls_server_replicas() == LS_REPLICAS_NONE;
+    out->split_writes = ls_proxy_clients_are_split();
     out->sql_port = (uint16_t)ls_server_port();
     out->health_port = ls_export_health_port();
     ls_connections_sample();
     out->has_connections = ls_connections_count(&out->connections);
     ls_node_abilities_report(p, out);
     out->transfer = ls_transfer_report(p);
-    out->transfer.sst_faster &= ls_node_format(p) >= LS_FORMAT_REPLICA_REPORT; /* 0.2.0: drained */
 }
 
 void ls_timers_tick(void *ctx, bool minority)

@@ -1,17 +1,12 @@
 /* See build_rule.h. */
 #include "plugin/records/build_rule.h"
 
-#include "gcomm/core/config.h"
-
 #include <string.h>
 
 const char *ls_build_origin_obstacle(const struct ls_build_origin_facts *f)
 {
     if (!f->is_on) {
         return "ddl.build_ahead is off on its node";
-    }
-    if (f->format < LS_FORMAT_BUILDS) {
-        return "the cluster format is below 7";
     }
     if (f->size >= 0 && f->size < f->min_size) {
         return "its table is smaller than ddl.build_min_size";

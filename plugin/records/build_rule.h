@@ -12,7 +12,6 @@
 struct ls_build_origin_facts {
     bool is_on;       /* ddl.build_ahead */
     int64_t min_size; /* ddl.build_min_size */
-    int64_t format;   /* of the cluster */
     int64_t size;     /* of the table's file; -1: it has none of its own, and counts as large */
     bool under_lock_tables;
     bool from_primary;  /* it comes from an asynchronous primary */

@@ -3,15 +3,6 @@
 
 #include "wsrep/writeset/writeset.h"
 
-enum { FORMAT_HELD = 3, FORMAT_CONFIRMS = 4, FORMAT_PROMPT = 5 };
-
-uint32_t ls_ddl_flags_of_format(unsigned format)
-{
-    return (format >= FORMAT_HELD ? LS_WS_HELD : 0U) |
-           (format >= FORMAT_CONFIRMS ? LS_WS_CONFIRMS : 0U) |
-           (format >= FORMAT_PROMPT ? LS_WS_PROMPT : 0U);
-}
-
 bool ls_ddl_old_begins_unconfirmed(uint32_t flags)
 {
     return (flags & LS_WS_CONFIRMS) == 0;

@@ -1,6 +1,6 @@
-/* How TOI statements are held below cluster format 5. Format 2 holds none. In format 3 the origin
- * begins at once, and other nodes end a wait by executing. In format 4 it always confirms first,
- * because other nodes soon withdraw a statement. */
+/* What HELD means in a log of cluster format 3 or 4, which a restart or a restore may apply. In
+ * format 3 the origin begins at once, and other nodes end a wait by executing. In format 4 it
+ * always confirms first, because other nodes soon withdraw a statement. */
 #ifndef LS_RECORDS_OLD_FORMATS_H
 #define LS_RECORDS_OLD_FORMATS_H
 
@@ -9,8 +9,6 @@
 #define LS_DDL_FORMAT3_US 5000000 /* from this node's turn */
 #define LS_DDL_FORMAT4_US 1000000 /* from the delivery of the statement */
 
-/* The write-set flags for DDL that this format has. */
-uint32_t ls_ddl_flags_of_format(unsigned format);
 /* flags: of a held statement. Whether it can be executed, on any node, without a confirmation. */
 bool ls_ddl_old_begins_unconfirmed(uint32_t flags);
 /* What a node says that has waited so long for such a statement, which is not confirmed. */

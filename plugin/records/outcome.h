@@ -4,7 +4,6 @@
 
 #include "gcomm/core/config.h"
 
-#define LS_FORMAT_ABSENT 7 /* the first with LS_OUTCOME_ABSENT */
 #define LS_OUTCOME_SIZE_MAX (16 + LS_NAME_SIZE)
 
 enum ls_outcome_kind {

@@ -113,7 +113,6 @@ ls_test(test_cert_ids SOURCES certification/test_cert_ids.c LINK ls_order PkgCon
 ls_test(test_cert_repeat SOURCES certification/test_cert_repeat.c LINK ls_order PkgConfig::CMOCKA)
 ls_test(test_cert_fills SOURCES certification/test_cert_fills.c LINK ls_order PkgConfig::CMOCKA)
 ls_test(test_cert_links SOURCES certification/test_cert_links.c LINK ls_keys PkgConfig::CMOCKA)
-ls_test(test_blanks SOURCES certification/test_blanks.c LINK ls_keys PkgConfig::CMOCKA)
 ls_test(test_key_shape SOURCES certification/test_key_shape.c LINK ls_keys PkgConfig::CMOCKA)
 ls_test(test_again SOURCES provider/test_again.c LINK ls_provider PkgConfig::CMOCKA)
 ls_test(test_backoff SOURCES provider/test_backoff.c LINK ls_provider PkgConfig::CMOCKA)

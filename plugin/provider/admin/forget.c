@@ -88,12 +88,7 @@ static enum ls_rc await_removal(struct ls_provider *p, const struct ls_node_key 
     ls_mutex_lock(&p->lock);
     while (ls_trust_can_remove(c, node) && ls_cond_wait_until(&p->changed, &p->lock, deadline_us)) {
     }
-    if (c->format < LS_FORMAT_TRUST) {
-        rc = ls_error_set(err, LS_E_INVAL,
-                          "cluster.remove needs cluster format %d. Run 'lockstepctl "
-                          "upgrade-format'",
-                          LS_FORMAT_TRUST);
-    } else if (ls_trust_can_remove(c, node)) {
+    if (ls_trust_can_remove(c, node)) {
         rc = LS_E_TIMEOUT;
     } else if (!ls_trust_is_removed(c, &node->id)) {
         rc = ls_error_set(err, LS_E_INVAL, "cluster.remove: node %s is a member. Evict it first",

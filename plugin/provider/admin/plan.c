@@ -47,11 +47,6 @@ static enum ls_rc request(struct ls_provider *p, struct ls_engine *e, const char
     enum ls_rc rc = LS_OK;
 
     ls_mutex_lock(&p->lock);
-    if (c->format < LS_FORMAT_PLAN) {
-        rc = ls_error_set(err, LS_E_VERSION,
-                          "%s needs cluster format %d. Run 'lockstepctl upgrade-format'", option,
-                          LS_FORMAT_PLAN);
-    }
     for (bool sent = false; rc == LS_OK && !is_settled(c, &r, sent); sent = true) {
         int64_t repeat_us = ls_clock_us() + REPEAT_US;
 
@@ -183,16 +178,9 @@ static enum ls_rc set_transparent(struct ls_provider *p, struct ls_engine *e, bo
     ls_mutex_lock(&p->lock);
     r.id = p->cluster.self;
     const bool is_so = is_settled(&p->cluster.config, &r, false);
-    const unsigned format = p->cluster.config.format;
     ls_mutex_unlock(&p->lock);
     if (is_so) {
         return LS_OK;
-    }
-    if (format < LS_FORMAT_TRANSPARENT) {
-        return ls_error_set(err, LS_E_VERSION,
-                            "cluster.transparent needs cluster format %d, and the cluster has %u. "
-                            "Run 'lockstepctl upgrade-format'",
-                            LS_FORMAT_TRANSPARENT, format);
     }
     const enum ls_rc rc = on ? check_members(p, e, err) : LS_OK;
     return rc == LS_OK ? request(p, e, "cluster.transparent", r, err) : rc;
@@ -224,15 +212,7 @@ static enum ls_rc set_other_engines(struct ls_provider *p, struct ls_engine *e,
     }
     ls_mutex_lock(&p->lock);
     r.id = p->cluster.self;
-    const unsigned format = p->cluster.config.format;
     ls_mutex_unlock(&p->lock);
-    if (format < LS_FORMAT_OTHER_ENGINES) {
-        return ls_error_set(
-            err, LS_E_VERSION,
-            "cluster.other_engines needs cluster format %d, and the cluster has %u. "
-            "Run 'lockstepctl upgrade-format'",
-            LS_FORMAT_OTHER_ENGINES, format);
-    }
     return request(p, e, LS_OTHER_ENGINES_OPTION, r, err);
 }
 

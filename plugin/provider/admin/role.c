@@ -44,9 +44,6 @@ static const char *obstacle(const struct ls_provider *p, const struct ls_member 
     if (atomic_load(&p->state.phase) < LS_PHASE_PRIMARY) {
         return "this node has no quorum";
     }
-    if (p->cluster.config.format < LS_FORMAT_REPLICAS) {
-        return "replicas need cluster format 5. Run 'lockstepctl upgrade-format'";
-    }
     if (m == NULL || m->no_data) {
         return "no member with data has that UUID";
     }

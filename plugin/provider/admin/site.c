@@ -117,10 +117,5 @@ enum ls_rc ls_site_take_over(struct ls_provider *p, struct ls_engine *e, const c
                             "cluster.take_over: this node is in site %s, not in '%.100s'",
                             ls_site_name(p->settings.site), value);
     }
-    if (ls_node_format(p) < LS_FORMAT_REPLICAS) {
-        return ls_error_set(err, LS_E_INVAL,
-                            "cluster.take_over needs cluster format %d. Use pc.bootstrap",
-                            LS_FORMAT_REPLICAS);
-    }
     return ls_engine_take_over(e, err);
 }

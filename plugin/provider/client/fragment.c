@@ -1,4 +1,4 @@
-/* Gates fragments by the cluster format, settles their seqnos, and sends rollback fragments. */
+/* Refuses the fragments of XA, settles their seqnos, and sends rollback fragments. */
 #include "plugin/provider/client/fragment.h"
 
 #include "plugin/provider/apply/progress.h"
@@ -21,24 +21,15 @@
  * retry for ever. */
 wsrep_status_t ls_fragment_check(struct ls_provider *p, uint32_t flags)
 {
-    ls_mutex_lock(&p->lock);
-    unsigned format = p->cluster.config.format;
-    ls_mutex_unlock(&p->lock);
-    bool xa = (flags & LS_WS_TRX_PREPARE) != 0;
-
-    if (format >= LS_FORMAT_STREAMING && !xa) {
+    if ((flags & LS_WS_TRX_PREPARE) == 0) {
         return WSREP_OK;
     }
     int64_t now_us = ls_clock_us();
     int64_t due_us = atomic_load(&p->client->fragment_log_us);
     if (now_us >= due_us && atomic_compare_exchange_strong(&p->client->fragment_log_us, &due_us,
                                                            now_us + FRAGMENT_LOG_US)) {
-        ls_error_log(
-            "Transaction rolled back with error 1105 (Maximum writeset size exceeded): %s",
-            xa ? "XA transactions are not supported."
-               : "streaming replication needs cluster format 3. Upgrade all nodes and "
-                 "raise the format (cluster.raise_format), or set wsrep_trx_fragment_size=0 and "
-                 "wsrep_load_data_splitting=OFF.");
+        ls_error_log("Transaction rolled back with error 1105 (Maximum writeset size exceeded): XA "
+                     "transactions are not supported.");
     }
     ls_size_error_note(LS_SIZE_OTHER);
     return WSREP_SIZE_EXCEEDED;

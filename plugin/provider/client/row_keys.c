@@ -24,15 +24,6 @@
 
 enum { SCHEMA = LS_KEY_SCHEMA, TABLE = LS_KEY_TABLE, ROW = LS_KEY_ROW, PARTS = LS_ROW_KEY_PARTS };
 
-/* The write-sets of older nodes all precede the view that raised the format. Once that view is
- * applied here, this transaction has seen them, and is never compared with them. */
-static bool may_meet_older_nodes(struct ls_provider *p)
-{
-    int64_t raised = atomic_load_explicit(&p->cluster.exact_keys_seqno, memory_order_acquire);
-
-    return raised == 0 || ls_monitor_position(&p->apply_order) < raised;
-}
-
 static void log_unread(struct ls_provider *p, const struct ls_piece parts[PARTS])
 {
     int64_t now_us = ls_clock_us(), due_us = atomic_load(&p->client->unread_log_us);
@@ -116,9 +107,8 @@ static enum ls_rc add_row(struct ls_provider *p, struct ls_trx *trx, struct ls_r
         trx->rows.has_secondary_reference = true;
         traits.links = ls_foreign_keys_of_latched(traits.name);
     }
-    return ls_row_key_names_row(key, &traits)
-               ? ls_row_key_add(trx->builder, key, may_meet_older_nodes(p))
-               : ls_row_key_add_table(trx->builder, key);
+    return ls_row_key_names_row(key, &traits) ? ls_row_key_add(trx->builder, key)
+                                              : ls_row_key_add_table(trx->builder, key);
 }
 
 enum ls_rc ls_row_keys_add(struct ls_provider *p, struct ls_trx *trx, const wsrep_key_t *key,

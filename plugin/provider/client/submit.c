@@ -161,7 +161,7 @@ static uint32_t strict_mode_flag(struct ls_provider *p, uint32_t flags)
     bool on;
 
     if (ls_ws_is_fragment(flags) || !ls_innodb_get_strict(&p->innodb, &on) ||
-        (on && (flags & LS_WS_ISOLATION) == 0) || ls_node_format(p) < LS_FORMAT_CLEARANCES) {
+        (on && (flags & LS_WS_ISOLATION) == 0)) {
         return 0;
     }
     return on ? LS_WS_STRICT_ON : LS_WS_STRICT_OFF;
@@ -170,9 +170,9 @@ static uint32_t strict_mode_flag(struct ls_provider *p, uint32_t flags)
 /* Returns the flag that says whether the switch was on when the transaction generated its ids.
  * Certification needs it for a change of the switch that this node has yet to apply; see rule 65
  * (the switch cluster.transparent). */
-static uint32_t ids_flag(struct ls_provider *p, const struct ls_trx *trx)
+static uint32_t ids_flag(const struct ls_trx *trx)
 {
-    if (!trx->may_repeat_ids || ls_node_format(p) < LS_FORMAT_TRANSPARENT) {
+    if (!trx->may_repeat_ids) {
         return 0;
     }
     return ls_generated_ids_switch_is_on() ? LS_WS_IDS_ON : LS_WS_IDS_OFF;
@@ -206,7 +206,7 @@ static void prepare(struct ls_provider *p, struct ls_trx *trx, uint32_t flags, u
     const bool is_holder = ls_locks_ownership(p, trx->conn) != LS_LOCK_NO_HOLDER;
     struct ls_ws_header header = {
         .flags =
-            flags | strict_mode_flag(p, flags) | ids_flag(p, trx) | (is_holder ? LS_WS_HOLDER : 0),
+            flags | strict_mode_flag(p, flags) | ids_flag(trx) | (is_holder ? LS_WS_HOLDER : 0),
         .last_seen = LS_WS_NOTHING_SEEN,
         .trx_id = trx_id,
         .conn_id = trx->conn,

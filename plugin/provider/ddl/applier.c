@@ -137,7 +137,7 @@ void ls_remote_toi_reword(struct ls_provider *p, struct ls_remote_toi *t, uint32
     bool is_strict;
     size_t size = 0;
 
-    const char *zone = ls_session_time_zone(true);
+    const char *zone = ls_session_time_zone();
     if (text != NULL || zone != NULL) {
         t->rewritten = text != NULL ? ls_rewrite_statement(data->ptr, data->len, text, &size)
                                     : ls_rewrite_no_time_zone(data->ptr, data->len, zone, &size);
@@ -224,7 +224,7 @@ void ls_remote_toi_end(struct ls_provider *p, struct ls_remote_toi *t, bool vote
 
     t->run.is_blind =
         t->watch.connection == NULL && !voted && !t->skipped && ls_server_has_tables();
-    e.incidental = ls_ddl_is_incidental(p, e.error) &&
+    e.incidental = ls_ddl_is_incidental(e.error) &&
                    !ls_ddl_has_failed_by_own_rows(&t->run, e.error) &&
                    !ls_summary_is(t->run.events.ptr, t->run.events.len, ls_statement_maintains);
     const enum ls_ddl_next next = ls_ddl_run_end(p, &t->run, &e);

@@ -26,6 +26,7 @@
 #define REPEAT_US 200000 /* between two records of the timer */
 #define TABLE_POLL_US 20000
 #define UNCHECKED_LOG_US 10000000
+#define FORMAT_UNSETTLED 4 /* its changes are ended by the command of that time */
 #define START "start,"
 #define RENEW "renew,"
 #define NOT_KNOWN                                                                                  \
@@ -74,6 +75,18 @@ void ls_change_init(struct ls_provider *p)
                                       &(struct ls_gtid){p->data.history, LS_CHANGE_MARK}, NULL);
         publish(&p->change);
     }
+}
+
+enum ls_rc ls_change_check_start(const struct ls_provider *p, unsigned format, struct ls_error *err)
+{
+    if (format != FORMAT_UNSETTLED || !atomic_load(&p->change.open)) {
+        return LS_OK;
+    }
+    return ls_error_set(err, LS_E_VERSION,
+                        "this node stopped in a schema change of lockstepctl alter at cluster "
+                        "format 4, which this release cannot end. Install Lockstep 0.7.0 again, "
+                        "start the node, and upgrade when wsrep_schema_change is empty "
+                        "(lockstepctl alter --cancel ends the change)");
 }
 
 void ls_change_destroy(struct ls_provider *p)
@@ -126,7 +139,7 @@ void ls_change_admitted(struct ls_provider *p, int64_t position, bool foreign)
 {
     const char *dir = ls_saved_state_dir(p->data.saved);
 
-    if (ls_node_format(p) < LS_FORMAT_CHANGES || position <= 0 || atomic_load(&p->change.open)) {
+    if (position <= 0 || atomic_load(&p->change.open)) {
         return;
     }
     struct ls_error err = {0};
@@ -272,12 +285,12 @@ static enum ls_rc submit(struct ls_provider *p, const struct ls_change_record *r
 }
 
 /* A command of an earlier release has each node log the statement by itself. */
-static bool can_settle(const struct ls_change_record *r, uint16_t format)
+static bool can_settle(const struct ls_change_record *r)
 {
     const char *mark = strrchr(r->note, ':');
 
-    return format >= LS_FORMAT_CHANGES_SETTLE && r->statement_size > 0 && mark != NULL &&
-           strcmp(mark, LS_CHANGE_NOTE_SETTLES) == 0 && ls_table_locks_known();
+    return r->statement_size > 0 && mark != NULL && strcmp(mark, LS_CHANGE_NOTE_SETTLES) == 0 &&
+           ls_table_locks_known();
 }
 
 /* All must be Synced: an SST that has begun could end at a seqno inside the change. A replica
@@ -289,13 +302,10 @@ static enum ls_rc name_members(struct ls_provider *p, struct ls_change_record *r
     enum ls_rc rc = LS_OK;
 
     ls_mutex_lock(&p->lock);
-    if (c->format < LS_FORMAT_CHANGES) {
-        rc = ls_error_set(err, LS_E_INVAL, "ddl.change needs cluster format %d", LS_FORMAT_CHANGES);
-    }
     if (ls_replica_is(p)) {
         rc = ls_error_set(err, LS_E_INVAL, "Not beginning a schema change: this node is a replica");
     }
-    r->settles = can_settle(r, c->format);
+    r->settles = can_settle(r);
     for (uint32_t i = 0; rc == LS_OK && i < c->count; i++) {
         const struct ls_member *m = &c->members[i];
         if (m->no_data || m->replica) {
@@ -685,8 +695,7 @@ void ls_change_describe(struct ls_provider *p, char out[LS_CHANGE_TEXT_SIZE])
 {
     struct ls_open_change *c = &p->change;
 
-    snprintf(out, LS_CHANGE_TEXT_SIZE, "%s",
-             ls_node_format(p) < LS_FORMAT_CHANGES ? "unavailable" : "");
+    out[0] = '\0';
     ls_mutex_lock(&c->lock);
     if (atomic_load(&c->open)) {
         ls_mutex_lock(&p->lock);

@@ -13,6 +13,9 @@ struct ls_provider;
 
 /* After the start position is known. */
 void ls_change_init(struct ls_provider *p);
+/* Refuses a start with an open change that this release cannot end. format: that of the log. */
+enum ls_rc ls_change_check_start(const struct ls_provider *p, unsigned format,
+                                 struct ls_error *err);
 void ls_change_destroy(struct ls_provider *p);
 /* An SST has replaced the database. No donor gives one during a change. */
 void ls_change_forget(struct ls_provider *p);

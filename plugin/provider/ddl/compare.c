@@ -77,8 +77,7 @@ static bool read_one(struct ls_provider *p, struct reader *reader, const struct 
         reader->opened = true;
         reader->usable = ls_own_session_open(&reader->session);
     }
-    bool read =
-        reader->usable && ls_digest_read(&reader->session, o, ls_node_format(p), &out->digest);
+    bool read = reader->usable && ls_digest_read(&reader->session, o, &out->digest);
     out->from = atomic_load(&p->delivered_seqno);
     return read && !is_being_changed(p, o);
 }
@@ -119,13 +118,13 @@ static void send_due(struct ls_provider *p)
     uint8_t bytes[LS_DIGEST_REPORT_SIZE_MAX];
     int64_t now_us = ls_clock_us();
     char node[LS_NAME_SIZE];
+    bool more = true;
 
     if (e == NULL) {
         return;
     }
     ls_mutex_lock(&p->lock);
     memcpy(node, p->apply->outcomes.self, sizeof(node));
-    bool more = p->cluster.config.format >= LS_FORMAT_DIGESTS;
     ls_mutex_unlock(&p->lock);
     while (more && atomic_load(&p->state.phase) >= LS_PHASE_JOINED &&
            !atomic_load(&p->state.inconsistent)) {
@@ -312,8 +311,7 @@ void ls_compare_connected(struct ls_provider *p)
 
     ls_mutex_lock(&p->lock);
     ls_mutex_lock(&s->lock);
-    bool same = ls_uuid_equal(&s->group, &p->cluster.group) &&
-                p->cluster.config.format >= LS_FORMAT_DIGESTS;
+    bool same = ls_uuid_equal(&s->group, &p->cluster.group);
     ls_comparisons_restart(&s->all, same ? p->cluster.joined_seqno : 0);
     ls_comparisons_dismiss(&s->all, p->apply->outcomes.mismatches.dismissed_upto);
     s->group = p->cluster.group;
@@ -351,15 +349,15 @@ static void touch(void *ctx, const struct ls_object *o)
     ls_mutex_unlock(&t->state->lock);
 }
 
-static bool compares(struct ls_provider *p)
+static bool compares(const struct ls_provider *p, int64_t seqno)
 {
-    return ls_own_session_known() && ls_node_format(p) >= LS_FORMAT_DIGESTS;
+    return ls_own_session_known() && !ls_node_is_old_format(p, seqno);
 }
 
 void ls_compare_statement(struct ls_provider *p, int64_t seqno, const void *events, size_t size,
                           const void *note, size_t note_size)
 {
-    if (compares(p)) {
+    if (compares(p, seqno)) {
         ls_objects_of_events(events, size, note, note_size, touch,
                              &(struct touch){p->apply->compare, seqno});
     }
@@ -376,14 +374,14 @@ static void touch_table(void *ctx, const char *schema, const char *table)
 
 void ls_compare_table(struct ls_provider *p, int64_t seqno, const char *schema, const char *table)
 {
-    if (compares(p)) {
+    if (compares(p, seqno)) {
         touch_table(&(struct touch){p->apply->compare, seqno}, schema, table);
     }
 }
 
 bool ls_compare_noted(struct ls_provider *p, int64_t seqno, const void *note, size_t size)
 {
-    return compares(p) &&
+    return compares(p, seqno) &&
            ls_note_each(note, size, touch_table, &(struct touch){p->apply->compare, seqno});
 }
 
@@ -392,6 +390,9 @@ void ls_compare_deliver(struct ls_provider *p, const struct ls_entry *e,
 {
     struct ls_compare *s = p->apply->compare;
 
+    if (ls_node_is_old_format(p, e->seqno)) {
+        return; /* formats 5 and 6 hash DEFAULT NULL, so equal definitions would differ */
+    }
     ls_mutex_lock(&s->lock);
     ls_comparisons_take(&s->all, *report, &e->sub.origin, e->seqno, &p->cluster.self,
                         ls_clock_us());
@@ -444,7 +445,7 @@ int64_t ls_compare_upto(struct ls_provider *p)
     struct ls_compare *s = p->apply->compare;
     int64_t applied = ls_monitor_position(&p->apply_order);
 
-    if (applied < 0 || !compares(p)) {
+    if (applied < 0 || !ls_own_session_known()) {
         return 0;
     }
     ls_mutex_lock(&s->lock);

@@ -7,8 +7,6 @@
 
 #include "plugin/provider/ddl/rules/comparisons.h"
 
-#define LS_FORMAT_DIGESTS 5
-
 struct ls_entry;
 struct ls_provider;
 

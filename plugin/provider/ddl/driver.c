@@ -247,11 +247,9 @@ enum ls_ddl_next ls_ddl_drive(struct ls_provider *p, int64_t seqno, struct ls_dd
 
 /* ---- around the execution ---- */
 
-/* Members at older formats may forget their own hidden errors, and answer "success". */
-bool ls_ddl_is_incidental(struct ls_provider *p, unsigned error)
+bool ls_ddl_is_incidental(unsigned error)
 {
-    return error != 0 && !ls_refusal_is_of_existence(error) &&
-           ls_node_format(p) >= LS_FORMAT_OUTCOMES;
+    return error != 0 && !ls_refusal_is_of_existence(error);
 }
 
 static bool alters(const char *text, size_t len)
@@ -371,11 +369,11 @@ static bool leave_to_comparison(struct ls_provider *p, const struct ls_ddl_run *
     const struct ls_definitions d = read_definitions(p, r);
     const bool names_table = d.first != 0;
 
-    return ls_node_format(p) >= LS_FORMAT_ABSENT && d.known && !d.any_exists &&
-           (names_table || r->drops) && ls_compare_noted(p, r->seqno, r->note.ptr, r->note.len);
+    return d.known && !d.any_exists && (names_table || r->drops) &&
+           ls_compare_noted(p, r->seqno, r->note.ptr, r->note.len);
 }
 
-/* The error is still this node's answer if a node of an older release puts it to the vote. The
+/* The error is still this node's answer if another node puts it to the vote. The
  * comparison of definitions reports a database whose directory has stayed. */
 static enum ls_ddl_next pass_over_failure(struct ls_provider *p, const struct ls_ddl_run *r,
                                           unsigned error)

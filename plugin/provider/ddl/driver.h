@@ -32,7 +32,7 @@ enum ls_ddl_next ls_ddl_drive(struct ls_provider *p, int64_t seqno, struct ls_dd
                               void *recv_ctx);
 
 /* For the ending of a statement that has this error; 0: none. */
-bool ls_ddl_is_incidental(struct ls_provider *p, unsigned error);
+bool ls_ddl_is_incidental(unsigned error);
 /* Puts an error that the server has hidden to the vote. The node leaves if it loses. */
 void ls_ddl_vote_hidden(struct ls_provider *p, int64_t seqno, unsigned error);
 

@@ -53,6 +53,6 @@ static bool has_changed_nothing(struct ls_provider *p, const struct ls_ddl_run *
 bool ls_ddl_has_failed_locally(struct ls_provider *p, const struct ls_ddl_run *r, unsigned error)
 {
     return r->marked && r->gtids.is_known && ls_stored_position_is_hooked() &&
-           ls_ddl_is_incidental(p, error) &&
+           ls_ddl_is_incidental(error) &&
            (has_left_directory(r, error) || has_changed_nothing(p, r, error));
 }

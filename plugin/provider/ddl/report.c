@@ -75,8 +75,7 @@ void ls_outcome_connected(struct ls_provider *p)
     const struct ls_member *me = ls_config_find(&p->cluster.config, &p->cluster.self);
     const struct ls_mismatches was = *m;
     ls_text_copy(all->self, sizeof(all->self), me != NULL ? me->name : p->server.node_name);
-    ls_mismatches_truncate(m, ls_uuid_equal(&p->apply->mismatch_group, &p->cluster.group) &&
-                                      p->cluster.config.format >= LS_FORMAT_OUTCOMES
+    ls_mismatches_truncate(m, ls_uuid_equal(&p->apply->mismatch_group, &p->cluster.group)
                                   ? p->cluster.joined_seqno
                                   : 0);
     p->apply->mismatch_group = p->cluster.group;
@@ -153,7 +152,7 @@ void ls_outcome_failed(struct ls_provider *p, int64_t seqno, const struct ls_uui
     const bool hidden = report != LS_DDL_REPORT_NONE &&
                         (error != LS_ER_BAD_TABLE_ERROR || p->data.replacements == NULL);
     ls_outcomes_note(&p->apply->outcomes, (struct ls_own_failure){seqno, error, *origin});
-    if (hidden && p->cluster.config.format >= LS_FORMAT_OUTCOMES) {
+    if (hidden && !ls_node_is_old_format(p, seqno)) {
         ls_outcomes_queue(&p->apply->outcomes, &o);
         atomic_store(&p->apply->unlogged_error, ls_outcomes_first_unlogged(&p->apply->outcomes));
     }
@@ -187,7 +186,7 @@ void ls_outcome_failed_late(struct ls_provider *p, int64_t seqno, const void *ev
     free(q.inflated);
     ls_mutex_lock(&p->lock);
     if (counts && !is_only_database(p) && seqno < p->cluster.joined_seqno &&
-        p->cluster.config.format >= LS_FORMAT_OUTCOMES) {
+        !ls_node_is_old_format(p, seqno)) {
         ls_outcomes_note_late(&p->apply->outcomes, seqno);
     }
     ls_mutex_unlock(&p->lock);
@@ -288,10 +287,6 @@ enum ls_rc ls_outcome_dismiss(struct ls_provider *p, const char *value, struct l
     int64_t deadline_us = ls_clock_us() + DISMISS_US, seqno = 0;
 
     (void)ls_option_parse_int(value, &seqno); /* the option's range was checked */
-    if (ls_node_format(p) < LS_FORMAT_OUTCOMES) {
-        return ls_error_set(err, LS_E_INVAL, "ddl.dismiss needs cluster format %d",
-                            LS_FORMAT_OUTCOMES);
-    }
     if (seqno > atomic_load(&p->delivered_seqno)) {
         return ls_error_set(err, LS_E_INVAL, "ddl.dismiss: the cluster has no seqno %lld yet",
                             (long long)seqno);
@@ -337,13 +332,6 @@ void ls_outcome_admitted(struct ls_provider *p, int64_t view_seqno)
     settle_replacements(p);
     bool source = atomic_load(&p->data.ddl_interrupted) && !atomic_load(&p->state.inconsistent);
 
-    if (source && ls_node_format(p) < LS_FORMAT_OUTCOMES) {
-        ls_warn("Below cluster format %d this node cannot tell the other nodes that it has "
-                "recovered from interrupted DDL. A node that returns by IST may differ: rebuild it",
-                LS_FORMAT_OUTCOMES);
-        ls_ddl_mark_settle(p);
-        source = false;
-    }
     if (source) {
         say(p, LS_OUTCOME_RECOVERED, view_seqno);
     }

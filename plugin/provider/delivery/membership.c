@@ -29,16 +29,6 @@
 
 #include <stdlib.h>
 
-/* After the view with this seqno has set the configuration. */
-static void note_format(struct ls_provider *p, int64_t seqno)
-{
-    if (p->cluster.config.format < LS_FORMAT_EXACT_KEYS) {
-        atomic_store(&p->cluster.exact_keys_seqno, 0);
-    } else if (atomic_load(&p->cluster.exact_keys_seqno) == 0) {
-        atomic_store(&p->cluster.exact_keys_seqno, seqno);
-    }
-}
-
 static void take_config(struct ls_provider *p, const struct ls_config *c)
 {
     if (c->format > p->cluster.config.format) {
@@ -49,7 +39,6 @@ static void take_config(struct ls_provider *p, const struct ls_config *c)
     ls_mutex_lock(&p->lock);
     p->cluster.config = *c;
     ls_replica_follow(p);
-    note_format(p, atomic_load(&p->delivered_seqno));
     p->cluster.group = c->group;
     ls_requests_forget(p, NULL);
     ls_requests_check_donor(p, false);
@@ -67,7 +56,7 @@ static void end_streams(struct ls_provider *p, const struct ls_entry *e, const s
 {
     const struct ls_member *me = ls_config_find(c, &p->cluster.self);
 
-    for (uint32_t i = 0; c->format >= LS_FORMAT_STREAMING && i < c->count; i++) {
+    for (uint32_t i = 0; i < c->count; i++) {
         if (c->members[i].joined_index == e->index) {
             ls_cert_admit(p->delivery->cert, &c->members[i].id);
         }
@@ -111,6 +100,7 @@ void ls_membership_config(struct ls_provider *p, struct ls_stream_event *ev)
     const struct ls_entry *e = &ev->entry;
     bool past = ls_node_is_past(p, e);
 
+    ls_node_note_format(p, ev->config->format, e->seqno);
     if (!past) {
         ls_engine_log_gone(&p->cluster.config, ev->config);
         if ((e->flags & LS_EF_SEQNO) != 0) {
@@ -273,6 +263,9 @@ void ls_membership_connected(struct ls_provider *p, struct ls_stream_event *ev)
     if (!join->continues) {
         ls_ddl_gap(p);
     }
+    if (!ev->from_log) {
+        ls_node_note_format(p, ev->config->format, ev->base.seqno);
+    }
     start_index(p, ev, join->continues);
     join->base = ev->base;
     join->joined = ev->joined;
@@ -280,7 +273,6 @@ void ls_membership_connected(struct ls_provider *p, struct ls_stream_event *ev)
     ls_mutex_lock(&p->lock);
     p->cluster.config = *ev->config;
     ls_replica_follow(p);
-    note_format(p, ev->joined.seqno);
     p->cluster.group = ev->config->group;
     p->cluster.joined_seqno = ev->joined.seqno;
     p->cluster.left_because[0] = '\0';

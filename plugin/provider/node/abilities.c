@@ -14,7 +14,6 @@
 
 #define REPORT_WAIT_US 3000000 /* members report once a second */
 #define REPORT_POLL_US 50000
-#define FORMAT_WITH_REPORTS 3
 
 bool ls_node_abilities_lack(unsigned abilities)
 {
@@ -30,28 +29,18 @@ void ls_node_abilities_report(const struct ls_provider *p, struct ls_report *out
     }
 }
 
-/* Sets what a member can do. False: that is unknown. Releases up to 0.6.0 always patch their
- * server, and report at most whether it has all that cluster.transparent needs. */
-static bool read_abilities(const struct ls_member_reports *reports, const struct ls_config *c,
-                           const struct ls_member *m, unsigned *abilities)
+/* Sets what a member can do. False: that is unknown. */
+static bool read_abilities(const struct ls_member_reports *reports, const struct ls_member *m,
+                           unsigned *abilities)
 {
     const struct ls_member_report *k = reports->others, *end = k + reports->count;
 
     while (k < end && !ls_uuid_equal(&k->id, &m->id)) {
         k++;
     }
-    *abilities = LS_ABILITIES_ALL;
-    if (k == end || k->reported_us == 0) {
-        return c->format < FORMAT_WITH_REPORTS;
-    }
-    if (k->report.patches != LS_PATCHING_UNKNOWN) {
-        *abilities = k->report.abilities;
-        return k->report.hooks != LS_HOOKS_UNKNOWN;
-    }
-    if (k->report.hooks == LS_HOOKS_LACKING) {
-        *abilities &= ~(unsigned)(LS_ABILITIES_OF_SWITCH | LS_CAN_CREATE_CACHED_SEQUENCE);
-    }
-    return true;
+    const bool is_known = k < end && k->reported_us != 0 && k->report.hooks != LS_HOOKS_UNKNOWN;
+    *abilities = is_known ? k->report.abilities : LS_ABILITIES_ALL;
+    return is_known;
 }
 
 /* For free(). It is empty without a connection. */
@@ -84,7 +73,7 @@ static bool find_lacking(struct ls_provider *p, unsigned needed, struct ls_lacki
     for (uint32_t i = 0; i < c->count && out->abilities == 0; i++) {
         const struct ls_member *m = &c->members[i];
         unsigned abilities;
-        const bool is_known = read_abilities(reports, c, m, &abilities);
+        const bool is_known = read_abilities(reports, m, &abilities);
 
         if (is_other_node(p, m) &&
             (is_known ? (needed & ~abilities) != 0 : ls_node_is_full(m->state))) {
@@ -127,8 +116,8 @@ bool ls_node_abilities_find_able(struct ls_provider *p, enum ls_ability ability,
         unsigned abilities;
 
         is_found = is_other_node(p, m) && !m->replica &&
-                   (read_abilities(reports, c, m, &abilities) ? (abilities & ability) != 0
-                                                              : ls_node_is_full(m->state));
+                   (read_abilities(reports, m, &abilities) ? (abilities & ability) != 0
+                                                           : ls_node_is_full(m->state));
         ls_text_copy(name, LS_NAME_SIZE, m->name);
     }
     ls_mutex_unlock(&p->lock);

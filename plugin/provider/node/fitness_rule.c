@@ -221,8 +221,6 @@ static enum ls_write_ability decide_write_ability(const struct ls_fitness_memory
                                                 : LS_WRITE_ABILITY_LATE;
 }
 
-/* Below LS_FORMAT_WRITER the writer moves with the leader, so a leader yields no sooner than a
- * writer would. */
 static void decide_leadership(struct ls_fitness_memory *m, const struct ls_fitness_sample *s,
                               const struct facts *f, struct ls_fitness *v)
 {

@@ -56,6 +56,20 @@ unsigned ls_node_format(struct ls_provider *p)
     return format;
 }
 
+void ls_node_note_format(struct ls_provider *p, unsigned format, int64_t seqno)
+{
+    if (format < LS_FORMAT_OTHER_ENGINES) {
+        atomic_store(&p->cluster.old_format_below, INT64_MAX);
+    } else if (atomic_load(&p->cluster.old_format_below) == INT64_MAX) {
+        atomic_store(&p->cluster.old_format_below, seqno);
+    }
+}
+
+bool ls_node_is_old_format(const struct ls_provider *p, int64_t seqno)
+{
+    return seqno < atomic_load(&p->cluster.old_format_below);
+}
+
 void ls_node_init(struct ls_provider *p, int64_t position)
 {
     ls_mutex_init(&p->lock);

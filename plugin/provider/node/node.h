@@ -97,20 +97,12 @@
 
 #include <stdatomic.h>
 
-/* All but preordered events and locks. Streaming is announced at any format, because a server with
- * a fragment size does not start without it; certify refuses fragments below format 3. */
+/* All but preordered events and locks. */
 #define LS_CAPABILITIES                                                                            \
     (WSREP_CAP_MULTI_MASTER | WSREP_CAP_CERTIFICATION | WSREP_CAP_PARALLEL_APPLYING |              \
      WSREP_CAP_TRX_REPLAY | WSREP_CAP_ISOLATION | WSREP_CAP_PAUSE | WSREP_CAP_CAUSAL_READS |       \
      WSREP_CAP_INCREMENTAL_WRITESET | WSREP_CAP_UNORDERED | WSREP_CAP_STREAMING)
 
-#define LS_FORMAT_STREAMING 3  /* the lowest record format that has fragments */
-#define LS_FORMAT_CLEARANCES 3 /* and the flags that are not the server's */
-#define LS_FORMAT_EXACT_KEYS 4 /* no member needs the keys of certification/keys/pad_space.h */
-#define LS_FORMAT_OUTCOMES 4   /* outcomes of statements, and confirmations */
-#define LS_FORMAT_CHANGES 4
-#define LS_FORMAT_CHANGES_SETTLE 5
-#define LS_FORMAT_REPLICA_REPORT 5 /* an older node would read that flag as "drained" */
 /* The seqno with which grastate.dat is marked during a change: no database is ever past it. */
 #define LS_CHANGE_MARK (INT64_MAX - 1)
 
@@ -183,9 +175,8 @@ struct ls_cluster {
     uint64_t known_upto;     /* [D] entries up to this index carry their certification result */
     struct ls_transfer transfers[LS_MAX_MEMBERS];
     size_t transfer_count;
-    /* A view since which the format is LS_FORMAT_EXACT_KEYS or above; 0: it is below. No lock. */
-    _Atomic int64_t exact_keys_seqno;
-    _Atomic bool replica; /* see replica.h */
+    _Atomic int64_t old_format_below; /* see ls_node_is_old_format() */
+    _Atomic bool replica;             /* see replica.h */
     /* The members that a comparison has found outside the majority, as others report it. */
     struct ls_uuid different[LS_MAX_MEMBERS];
     uint32_t different_count;
@@ -435,6 +426,11 @@ const char *ls_node_member_text(const struct ls_config *c, const struct ls_uuid 
 bool ls_node_is_past(const struct ls_provider *p, const struct ls_entry *e);
 /* The cluster format in force. Takes `lock`. */
 unsigned ls_node_format(struct ls_provider *p);
+/* Notes that the log has this format from `seqno` on. */
+void ls_node_note_format(struct ls_provider *p, unsigned format, int64_t seqno);
+/* Whether `seqno` was ordered at a format that this release only reads. Such entries are applied
+ * after a crash, but no outcome or digest is sent or taken for them. Takes no lock. */
+bool ls_node_is_old_format(const struct ls_provider *p, int64_t seqno);
 
 static inline struct ls_provider *ls_node_of(wsrep_t *self)
 {

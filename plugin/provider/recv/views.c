@@ -406,7 +406,7 @@ void ls_views_connected(struct ls_provider *p, void *recv_ctx, struct ls_item *i
         keep_view(p, NULL);
     }
     /* A server drops its open streams when it disconnects, and recovers them with the next view. */
-    if (reconnects && known && join->config.format >= LS_FORMAT_STREAMING) {
+    if (reconnects && known) {
         atomic_store(&p->recv->view_owed, true);
     }
     p->data.provisioned = false;
@@ -439,19 +439,18 @@ void ls_views_wake_server(struct ls_provider *p, void *recv_ctx)
 
     ls_mutex_lock(&p->lock);
     *c = last != NULL ? *last : p->cluster.config;
-    bool streams = p->cluster.config.format >= LS_FORMAT_STREAMING;
     ls_mutex_unlock(&p->lock);
     if (last == NULL && c->view > 1) {
         c->view--;
     }
-    if (streams && last == NULL && !ls_stream_views_await_origins(p)) {
+    if (last == NULL && !ls_stream_views_await_origins(p)) {
         p->recv->no_state = true;
-    } else if (streams) {
+    } else {
         show_known_view(p, recv_ctx,
                         ls_stream_views_pad(make_view(p, c, WSREP_VIEW_PRIMARY, position, false),
                                             last == NULL ? &p->recv->origins.set : NULL));
     }
-    if (!streams || p->recv->return_skipped) {
+    if (p->recv->return_skipped) {
         show_known_view(p, recv_ctx,
                         make_view(p, c, WSREP_VIEW_PRIMARY, position, p->recv->return_skipped));
     }
@@ -502,9 +501,7 @@ static void take_view(struct ls_provider *p, void *recv_ctx, struct ls_item *ite
         return;
     }
     if (!atomic_load(&p->state.inconsistent)) {
-        if (item->config->format >= LS_FORMAT_STREAMING) {
-            end_streams(p, recv_ctx, item);
-        }
+        end_streams(p, recv_ctx, item);
         p->recv->return_skipped = false;
         if (item->mine) {
             ls_transparent_take(item->config);

@@ -5,7 +5,6 @@
 #include "plugin/problems/server.h"
 #include "plugin/provider/node/fatal.h"
 #include "plugin/provider/node/node.h"
-#include "plugin/provider/node/writer.h"
 #include "plugin/provider/stats/transfer.h"
 
 #include "gcomm/core/expected.h"
@@ -252,7 +251,7 @@ static void set_writer(json_t *row, const struct ls_members *all, const struct l
 {
     bool self = is_self(all, m);
 
-    if (all->stats.primary && ls_uuid_equal(&m->id, ls_writer_id(&all->stats))) {
+    if (all->stats.primary && ls_uuid_equal(&m->id, &all->stats.writer.id)) {
         json_object_set_new(row, "writer", json_true());
     }
     if (!m->replica && (self ? all->reports.proxy_known : k != NULL && k->proxy_known)) {

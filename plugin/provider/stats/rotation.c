@@ -6,7 +6,6 @@
 #include "plugin/provider/mariadb/server/abi/server.h"
 #include "plugin/provider/mariadb/server/session/local_index.h"
 #include "plugin/provider/node/node.h"
-#include "plugin/provider/node/writer.h"
 #include "plugin/provider/stats/variables.h"
 
 #include "wsrep/base/text.h"
@@ -23,10 +22,7 @@ static struct ls_provider *in_use;
 
 static enum rank rank_of(const struct ls_members *all, const struct ls_member *m)
 {
-    if (all->stats.format < LS_FORMAT_WRITER) {
-        return VOTER;
-    }
-    return m->replica ? REPLICA : ls_uuid_equal(&m->id, ls_writer_id(&all->stats)) ? WRITER : VOTER;
+    return m->replica ? REPLICA : ls_uuid_equal(&m->id, &all->stats.writer.id) ? WRITER : VOTER;
 }
 
 /* The lockstep_% variables from which ls_problems_of_node() finds the problems of serving.h. */
@@ -86,9 +82,6 @@ static uint64_t find_problems(struct ls_provider *p, const struct ls_members *al
 
 const char *ls_rotation_obstacle(struct ls_provider *p, const struct ls_members *all)
 {
-    if (all->stats.format < LS_FORMAT_WRITER) {
-        return NULL;
-    }
     ls_mutex_lock(&p->lock);
     const bool is_drained = p->stall.fitness.drained;
     const bool runs_own =
@@ -128,7 +121,7 @@ static long own_index(void)
                                  ? ls_members_read(in_use)
                                  : NULL;
     ls_mutex_unlock(&gate);
-    if (all != NULL && all->stats.format >= LS_FORMAT_WRITER) {
+    if (all != NULL) {
         ls_rotation_order(all, places);
         for (uint32_t i = 0; i < all->config.count; i++) {
             index = ls_uuid_equal(&all->config.members[places[i]].id, &all->self.id) ? i : index;

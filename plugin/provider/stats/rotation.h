@@ -1,8 +1,6 @@
 /* Gives the tools that read wsrep_* the verdicts of /writer and /replica. ProxySQL, MaxScale and
  * clustercheck use every node that is Synced, and MaxScale writes to the lowest wsrep_local_index.
- *
- * Both begin with LS_FORMAT_WRITER. Before that, members of an older release number the nodes in
- * another order, and their lockstepctl takes a drained node for one that has not joined. */
+ */
 #ifndef LS_PROVIDER_STATS_ROTATION_H
 #define LS_PROVIDER_STATS_ROTATION_H
 

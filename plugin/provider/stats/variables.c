@@ -257,9 +257,6 @@ static const char *leader_name(const struct ls_members *all)
 
 static const char *writer_name(const struct ls_members *all)
 {
-    if (all->stats.format < LS_FORMAT_WRITER) {
-        return leader_name(all);
-    }
     return all->stats.primary ? all->stats.writer.name : "";
 }
 
@@ -335,36 +332,19 @@ static void put_members(struct value *v, const struct ls_members *all)
     }
 }
 
+/* status and doctor advise a raise only while this value is not empty. */
 static void put_format_enables(struct value *v, unsigned format)
 {
-    static const struct {
-        unsigned format;
-        const char *text;
-    } gains[] = {
-        {LS_FORMAT_STREAMING, "streaming replication, read leases"},
-        {LS_FORMAT_CHANGES, "online ALTER, exact keys, missing nodes"},
-        {LS_FORMAT_REPLICAS,
-         "checks of DDL, replicas and sites, switchover, refusal of removed nodes"},
-        {LS_FORMAT_READERS, "read leases on demand, early commits"},
-        {LS_FORMAT_SURVEYS, "long ALTER TABLE beside other writes, conversion to InnoDB, ALTER "
-                            "TABLE without a needless sort"},
-        {LS_FORMAT_WRITER, "a writer that stays when the leader changes, cluster.transparent"},
-        {LS_FORMAT_OTHER_ENGINES, "cluster.other_engines"},
-        {10, "the newest protocol"},
-    };
-    /* status and doctor advise a raise only while this value is not empty. */
-    _Static_assert(LS_RECORD_FORMAT == 10, "the newest format needs a row");
+    _Static_assert(LS_RECORD_FORMAT == 10, "say what the newest format enables");
 
-    for (size_t i = 0; i < sizeof(gains) / sizeof(gains[0]); i++) {
-        if (format > 0 && format < gains[i].format) {
-            put(v, "%s%s", v->len > 0 ? ", " : "", gains[i].text);
-        }
+    if (format > 0 && format < LS_RECORD_FORMAT) {
+        put_text(v, "the newest protocol, and the upgrade to the next release");
     }
 }
 
 static void put_expected_size(struct value *v, const struct ls_config *config)
 {
-    if (config->format >= LS_FORMAT_EXPECTED) {
+    if (config->count > 0) {
         put_count(v, config->count + config->missing_count);
     }
 }

@@ -3,7 +3,6 @@
 #include "plugin/provider/transfer/joiner.h"
 #include "plugin/provider/mariadb/server/startup/upgrade.h"
 #include "plugin/provider/node/source_start.h"
-#include "plugin/provider/node/writer.h"
 
 #include "plugin/provider/apply/votes.h"
 #include "plugin/provider/ddl/mark.h"
@@ -70,7 +69,7 @@ static enum ls_rc submit_request(struct ls_provider *p, const struct ask *ask)
     ls_engine_get_stats(e, &stats);
     /* A dump logs in here with the donor's own wsrep_sst_auth, which may be set only on the node
      * that Galera would choose. */
-    const struct ls_uuid *spared = ls_requests_is_dump(&r) ? &ls_uuid_zero : ls_writer_id(&stats);
+    const struct ls_uuid *spared = ls_requests_is_dump(&r) ? &ls_uuid_zero : &stats.writer.id;
     ls_mutex_lock(&p->lock);
     ls_failed_donors_list(p, spared, r.donors, sizeof(r.donors));
     bool waits = !r.ist_wanted && ls_failed_donors_avoid_mismatches(

@@ -38,8 +38,6 @@ static struct {
 
 static void append_row_key(struct trx *trx, uint32_t row, wsrep_status_t *st)
 {
-    /* No byte looks like a space, or different rows could conflict
-     * (certification/keys/pad_space.h). */
     uint8_t packed[5] = {0, (uint8_t)(row >> 21 | 0x80), (uint8_t)(row >> 14 | 0x80),
                          (uint8_t)(row >> 7 | 0x80), (uint8_t)(row | 0x80)};
     wsrep_buf_t parts[3] = {{"test", 4}, {"t1", 2}, {packed, sizeof(packed)}};

@@ -337,7 +337,7 @@ void world_run(struct world *w)
     w->random = w->seed * UINT64_C(0x9e3779b97f4a7c15);
     w->count = 2 + (int)draw(w, NODES_MAX - 1);
     const unsigned format = draw(w, 2) == 0 ? 5 : 3 + draw(w, 2);
-    w->flags = ls_ddl_flags_of_format(format);
+    w->flags = LS_WS_HELD | (format >= 4 ? LS_WS_CONFIRMS : 0U) | (format >= 5 ? LS_WS_PROMPT : 0U);
     w->builds = format == 5 && w->seed % 2 == 1; /* format 7 adds only these */
     w->confirms = (w->flags & LS_WS_CONFIRMS) != 0;
     const uint32_t fault_one_in = draw(w, 4) == 0 ? 0 : 20 + draw(w, 100);

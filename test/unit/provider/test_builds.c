@@ -64,15 +64,13 @@ static void expect_obstacle(const char *obstacle, const char *word)
 
 static void test_which_tables_and_nodes(void **state)
 {
-    struct ls_build_origin_facts origin = {
-        .is_on = true, .min_size = 100, .format = LS_FORMAT_BUILDS, .size = 100};
+    struct ls_build_origin_facts origin = {.is_on = true, .min_size = 100, .size = 100};
     struct ls_build_node_facts node = {.has_hooks = true, .is_innodb = true, .db = "shop"};
 
     EXPECT_WITH(ls_build_origin_obstacle, origin, size = 100, NULL);
     EXPECT_WITH(ls_build_origin_obstacle, origin, size = -1, NULL);
     EXPECT_WITH(ls_build_origin_obstacle, origin, size = 99, "ddl.build_min_size");
     EXPECT_WITH(ls_build_origin_obstacle, origin, is_on = false, "ddl.build_ahead");
-    EXPECT_WITH(ls_build_origin_obstacle, origin, format = 6, "format");
     EXPECT_WITH(ls_build_origin_obstacle, origin, under_lock_tables = true, "LOCK TABLES");
     EXPECT_WITH(ls_build_origin_obstacle, origin, from_primary = true, "primary");
     EXPECT_WITH(ls_build_origin_obstacle, origin, rests_on_rows = true, "rows");

@@ -54,8 +54,7 @@ static bool origin_allows(struct ls_alter_run *r, const struct ls_alter_table *t
 {
     LS_AUTO char *is_on = option_of(r->node, "ddl.build_ahead");
     LS_AUTO char *min_size = option_of(r->node, "ddl.build_min_size");
-    struct ls_build_origin_facts facts = {
-        .format = ls_alter_format(r->node), .size = size_of(r, t), .rests_on_rows = rests_on_rows};
+    struct ls_build_origin_facts facts = {.size = size_of(r, t), .rests_on_rows = rests_on_rows};
 
     return ls_option_parse_bool(is_on, &facts.is_on) &&
            ls_option_parse_size(min_size, &facts.min_size) &&

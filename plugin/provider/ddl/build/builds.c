@@ -339,7 +339,7 @@ static void note_reason(struct ls_provider *p, const struct ls_build_report *r)
     snprintf(p->alter.reason, sizeof(p->alter.reason), "%s", r->text);
 }
 
-static void report_blocker(struct ls_provider *p, bool to_all)
+static void report_blocker(struct ls_provider *p)
 {
     struct ls_builds *all = p->apply->builds;
     struct ls_build_report r = {.seqno = all->blocker.seqno, .progress.part = LS_PART_BLOCKS};
@@ -348,7 +348,7 @@ static void report_blocker(struct ls_provider *p, bool to_all)
         snprintf(r.text, sizeof(r.text), "%s", all->blocker.reason);
         all->blocker.reason = NULL;
         note_reason(p, &r);
-        if (to_all && ls_monitor_position(&p->apply_order) < r.seqno) {
+        if (ls_monitor_position(&p->apply_order) < r.seqno) {
             submit_report(p, &r);
         }
     }
@@ -391,12 +391,11 @@ static void tick_one(struct ls_provider *p, struct ls_build *b, bool is_full)
 void ls_builds_tick(struct ls_provider *p)
 {
     struct ls_builds *all = p->apply->builds;
-    const bool has_format = ls_node_format(p) >= LS_FORMAT_BUILDS;
     const bool is_full = lacks_space(p);
     bool in_place = false;
 
     ls_mutex_lock(&p->lock);
-    report_blocker(p, has_format);
+    report_blocker(p);
     for (struct ls_build *b = all->first; b != NULL; b = b->next) {
         tick_one(p, b, is_full);
         in_place |= b->part == LS_PART_WORKING && !b->copies;

@@ -39,7 +39,6 @@ static _Thread_local struct {
 static const char *obstacle(struct ls_provider *p, const struct ls_local_toi *t)
 {
     struct ls_build_origin_facts facts = {
-        .format = ls_node_format(p),
         .size = ls_definitions_file_size(p->server.data_dir, own.name.db, own.name.table, ".ibd"),
         .under_lock_tables = t->facts.under_lock_tables,
         .from_primary = ls_statement_session_follows_primary(),

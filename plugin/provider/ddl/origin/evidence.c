@@ -10,7 +10,6 @@
 #include "plugin/provider/mariadb/server/checks/temporary.h"
 #include "plugin/provider/mariadb/server/session/session.h"
 #include "plugin/provider/node/node.h"
-#include "plugin/records/old_formats.h"
 
 #include "wsrep/base/alloc.h"
 
@@ -29,7 +28,6 @@ void ls_evidence_before(struct ls_provider *p, const wsrep_key_t *keys, size_t c
                         bool may_become_unsafe, struct ls_local_toi *t)
 {
     const enum ls_command command = ls_session_command();
-    const unsigned format = ls_node_format(p);
     struct ls_ddl_facts *f = &t->facts;
 
     *t = (struct ls_local_toi){.facts = {.command = command,
@@ -37,7 +35,7 @@ void ls_evidence_before(struct ls_provider *p, const wsrep_key_t *keys, size_t c
                                          .may_become_unsafe = may_become_unsafe},
                                .statement = ls_session_statement()};
     if (command == LS_COMMAND_ALTER_TABLE) {
-        t->shared_text = format >= LS_FORMAT_OUTCOMES ? ls_session_shared_text() : NULL;
+        t->shared_text = ls_session_shared_text();
         f->limits_algorithm = t->shared_text != NULL || ls_session_limits_alter();
         f->names_second_table = ls_refuse_checks_other_table();
         f->exchanges = ls_refuse_exchanges();
@@ -54,7 +52,7 @@ void ls_evidence_before(struct ls_provider *p, const wsrep_key_t *keys, size_t c
         command == LS_COMMAND_MAINTAIN || command == LS_COMMAND_TRUNCATE) {
         read_tables(p, t);
     }
-    t->flags = ls_ddl_flags_of_format(format) & (ls_ddl_needs_holding(f) ? ~0U : LS_WS_PROMPT);
+    t->flags = ls_ddl_needs_holding(f) ? LS_DDL_FLAGS_HELD : LS_WS_PROMPT;
 }
 
 static enum ls_ddl_change change_of(const struct ls_provider *p, const struct ls_local_toi *t)
@@ -115,8 +113,7 @@ struct ls_ddl_ending ls_evidence_after(struct ls_provider *p, const struct ls_lo
     }
     const bool may_be_of_build = (t->flags & LS_WS_BUILT) != 0 && !ls_refusal_is_of_swap(e.error);
     const bool by_own_rows = ls_ddl_has_failed_by_own_rows(&t->run, e.error);
-    e.incidental =
-        ls_ddl_is_incidental(p, e.error) && !by_own_rows && !ls_session_creates_in_vain();
+    e.incidental = ls_ddl_is_incidental(e.error) && !by_own_rows && !ls_session_creates_in_vain();
     e.change =
         (e.refused || by_own_rows || may_be_of_build) && held ? change_of(p, t) : LS_CHANGE_UNKNOWN;
     e.by_own_rows = by_own_rows && e.change == LS_CHANGE_NOTHING;

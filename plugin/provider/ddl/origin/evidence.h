@@ -5,6 +5,9 @@
 
 #include "plugin/provider/ddl/driver.h"
 
+/* The write-set flags of a statement that waits for its clearance (rule 29). */
+#define LS_DDL_FLAGS_HELD (LS_WS_HELD | LS_WS_CONFIRMS | LS_WS_PROMPT)
+
 struct ls_local_toi {
     struct ls_ddl_facts facts;
     const void *statement; /* only to be compared */

@@ -34,7 +34,6 @@
 #include "plugin/provider/node/replica.h"
 #include "plugin/provider/node/source_position.h"
 #include "plugin/provider/node/state.h"
-#include "plugin/records/old_formats.h"
 #include "plugin/records/vote.h"
 
 #include "gcomm/log/segment.h"
@@ -68,12 +67,11 @@ unsigned long ls_toi_count_ordered(void)
     return ordered_count;
 }
 
-/* An applier keeps a statement's time zone until another one names its own. Older releases name
- * none, so while they may be members, a session's zone would leak into their statements. */
+/* An applier keeps a statement's time zone until another one names its own. */
 static enum ls_rc add_with_session(struct ls_provider *p, struct ls_trx *toi,
                                    const wsrep_buf_t *action)
 {
-    const char *zone = ls_session_time_zone(ls_node_format(p) >= LS_FORMAT_OUTCOMES);
+    const char *zone = ls_session_time_zone();
     size_t size = 0;
 
     void *events = ls_session_settings_attach(&p->innodb, action->ptr, action->len, zone, &size);
@@ -465,16 +463,14 @@ static bool examine(struct ls_provider *p, const struct request *r)
 {
     bool again = false;
 
-    if (r->action_count > 0 &&
-        ls_unsafe_refuses(p, r->keys, r->key_count, r->action,
-                          ls_node_format(p) >= LS_FORMAT_OUTCOMES ? &again : NULL)) {
+    if (r->action_count > 0 && ls_unsafe_refuses(p, r->keys, r->key_count, r->action, &again)) {
         return false;
     }
     ls_evidence_before(p, r->keys, r->key_count, again, &local);
     local.run.note = (wsrep_buf_t){local.note, local.note_size};
     local.run.events = events_of(r);
     if (ls_origin_build_consider(p, &local)) {
-        local.flags = ls_ddl_flags_of_format(LS_FORMAT_BUILDS);
+        local.flags = LS_DDL_FLAGS_HELD;
     }
     return !ls_refuse_statement(r->keys, r->key_count, local.run.events, is_held());
 }

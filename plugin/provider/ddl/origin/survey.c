@@ -119,9 +119,8 @@ const struct ls_survey_result *ls_survey_run(struct ls_provider *p,
         return &current.result;
     }
     ls_survey_end(p);
-    if (ls_node_format(p) < LS_FORMAT_SURVEYS || ls_replica_is(p)) {
-        give_up("the nodes cannot compare it below cluster format 7",
-                "Run lockstepctl upgrade-format");
+    if (ls_replica_is(p)) {
+        give_up("a replica cannot have the nodes compare it", "Run the statement on a voter");
         return &current.result;
     }
     current.question = (struct ls_survey){.kind = LS_SURVEY_ASK,

@@ -110,9 +110,7 @@ bool ls_unsafe_refuses(struct ls_provider *p, const wsrep_key_t *keys, size_t co
     statement = (__typeof__(statement)){.keys = keys, .count = count, .events = events};
     const enum ls_unsafety result = examine(p, ls_monitor_position(&p->apply_order), LS_PATIENT);
 
-    if (hold != NULL) {
-        *hold = result == LS_SAFE_NOW;
-    }
+    *hold = result == LS_SAFE_NOW;
     return result > LS_SAFE_NOW && refuses(p);
 }
 

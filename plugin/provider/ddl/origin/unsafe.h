@@ -16,7 +16,7 @@ struct ls_provider;
 struct ls_survey;
 
 /* True: it is refused, and the client's error is set. *hold: it must be held, for the two calls
- * below. NULL: it cannot be held. The arguments must stay valid for those. */
+ * below. The arguments must stay valid for those. */
 bool ls_unsafe_refuses(struct ls_provider *p, const wsrep_key_t *keys, size_t count,
                        const wsrep_buf_t *events, bool *hold);
 /* Each time before it is ordered. */

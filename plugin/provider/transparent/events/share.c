@@ -8,7 +8,6 @@
 #include "plugin/provider/mariadb/server/sql/query_event.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/state.h"
-#include "plugin/provider/node/writer.h"
 #include "plugin/provider/transparent/event_mutex.h"
 
 #include "plugin/records/facts.h"
@@ -37,7 +36,7 @@ bool ls_events_is_writer(struct ls_provider *p)
     ls_engine_get_stats(e, &stats);
     ls_node_drop_engine(p);
     ls_mutex_lock(&p->lock);
-    const bool is_writer = stats.primary && ls_uuid_equal(&p->cluster.self, ls_writer_id(&stats));
+    const bool is_writer = stats.primary && ls_uuid_equal(&p->cluster.self, &stats.writer.id);
     ls_mutex_unlock(&p->lock);
     return is_writer;
 }

@@ -51,7 +51,6 @@ static void note(struct ls_provider *p, int64_t before, int64_t since)
     ls_mutex_lock(&p->lock);
     const struct ls_gtid now = {p->cluster.group, since};
     const bool given = p->settings.transparent_given, asked = p->settings.transparent;
-    const unsigned format = p->cluster.config.format;
     ls_mutex_unlock(&p->lock);
 
     keep(p, &now, asked);
@@ -60,11 +59,9 @@ static void note(struct ls_provider *p, int64_t before, int64_t since)
     }
     if (before < 0 && given && asked != (since != 0)) {
         ls_warn("wsrep_provider_options has cluster.transparent=%s, which only a new cluster "
-                "takes. This cluster has it %s. To change that, %srun 'lockstepctl set "
+                "takes. This cluster has it %s. To change that, run 'lockstepctl set "
                 "cluster.transparent=%s'",
-                asked ? "yes" : "no", asked ? "off" : "on",
-                format < LS_FORMAT_TRANSPARENT ? "raise the cluster format, and " : "",
-                asked ? "yes" : "no");
+                asked ? "yes" : "no", asked ? "off" : "on", asked ? "yes" : "no");
     }
     if (since != 0 && ls_node_abilities_lack(LS_ABILITIES_OF_SWITCH)) {
         ls_warn("cluster.transparent is on, but this node's server lacks patches for it, so parts "

@@ -47,7 +47,7 @@ static void *read_all(void *arg)
     uint64_t all = 0, one = 0;
 
     for (size_t i = 0; known && i < a->count; i++) {
-        known = ls_digest_read(&s, &a->at[i], 0, &one) && one != LS_DIGEST_UNREADABLE;
+        known = ls_digest_read(&s, &a->at[i], &one) && one != LS_DIGEST_UNREADABLE;
         all = ls_hash64_seeded(&one, sizeof(one), all);
     }
     ls_own_session_close(&s);

@@ -115,7 +115,6 @@ static void fill(const char *query, const struct ls_object *o, char out[QUERY_SI
 struct sum {
     uint64_t value;
     uint64_t query; /* its number, so that equal rows of two tables differ */
-    unsigned format;
     bool any, sequence;
 };
 
@@ -138,9 +137,7 @@ static void add_definition(void *ctx, const struct ls_own_row *row)
     struct sum *sum = ctx;
 
     if (row->count >= 2 && row->values[1] != NULL) {
-        const size_t len = sum->format >= LS_FORMAT_NULL_DEFAULTS
-                               ? ls_null_defaults_remove(row->values[1], row->lengths[1])
-                               : row->lengths[1];
+        const size_t len = ls_null_defaults_remove(row->values[1], row->lengths[1]);
         sum->value += ls_sql_definition_hash(row->values[1], len, &sum->sequence);
         sum->any = true;
     }
@@ -182,11 +179,10 @@ static enum answer ask(struct ls_own_session *s, const char *query, const struct
     return answer_of(ls_own_session_query(s, text, shows ? add_definition : add_row, sum), o->kind);
 }
 
-bool ls_digest_read(struct ls_own_session *s, const struct ls_object *o, unsigned format,
-                    uint64_t *out)
+bool ls_digest_read(struct ls_own_session *s, const struct ls_object *o, uint64_t *out)
 {
     enum answer answer = ANSWERED;
-    struct sum sum = {.format = format};
+    struct sum sum = {0};
 
     for (size_t i = 0; answer == ANSWERED && i < QUERIES_MAX && queries[o->kind][i] != NULL; i++) {
         answer = ask(s, queries[o->kind][i], o, &sum);

@@ -12,7 +12,6 @@
 #define LS_DIGEST_UNREADABLE 1 /* the server answers with an error that does not pass by itself */
 
 /* False: the query was killed or met a lock, and is to be repeated. */
-bool ls_digest_read(struct ls_own_session *s, const struct ls_object *o, unsigned format,
-                    uint64_t *out);
+bool ls_digest_read(struct ls_own_session *s, const struct ls_object *o, uint64_t *out);
 
 #endif

@@ -424,10 +424,10 @@ static bool has_global_time_zone(void)
                *s->global_slot(time_zone, connection, NULL);
 }
 
-const char *ls_session_time_zone(bool own)
+const char *ls_session_time_zone(void)
 {
-    const char *name = value_of(time_zone, own && !has_global_time_zone() ? LS_SHOW_OPT_SESSION
-                                                                          : LS_SHOW_OPT_GLOBAL);
+    const char *name =
+        value_of(time_zone, !has_global_time_zone() ? LS_SHOW_OPT_SESSION : LS_SHOW_OPT_GLOBAL);
 
     return name != NULL && strlen(name) <= UINT8_MAX ? name : NULL;
 }

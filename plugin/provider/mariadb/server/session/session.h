@@ -86,7 +86,7 @@ bool ls_session_limits_alter(void);
  * NULL: it has none, or cannot be copied. */
 char *ls_session_shared_text(void);
 /* The session's, or else the server's default. NULL: it cannot be read from this server. */
-const char *ls_session_time_zone(bool own);
+const char *ls_session_time_zone(void);
 /* The fraction of the statement's time. False: it cannot be read from this server. */
 bool ls_session_microseconds(uint32_t *microseconds);
 /* Returns the statement's time in whole seconds since 1970, or 0 if it cannot be read. */
