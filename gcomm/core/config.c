@@ -32,7 +32,8 @@
 #define STATE_VERSION 1
 #define CUT_VERSION 1
 
-struct ls_member ls_member_at_format(const struct ls_member *m, uint16_t format)
+/* Returns the member without the flags that this format lacks. */
+static struct ls_member member_at_format(const struct ls_member *m, uint16_t format)
 {
     struct ls_member known = *m;
 
@@ -340,7 +341,7 @@ bool ls_config_encode(const struct ls_config *c, struct ls_writer *w)
     ls_put_u16(w, c->format);
     ls_put_u32(w, c->count);
     for (uint32_t i = 0; i < c->count; i++) {
-        struct ls_member m = ls_member_at_format(&c->members[i], c->format);
+        struct ls_member m = member_at_format(&c->members[i], c->format);
 
         ls_member_encode(&m, w);
     }

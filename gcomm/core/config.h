@@ -13,10 +13,11 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-/* The cluster format (rule 27, versions): the newest that this release supports, and the oldest.
- * Read docs/internals/formats.md before you add one. */
+/* The cluster formats that this release writes (rule 27, versions): its own, and that of the
+ * release before. Older ones are only decoded. Read docs/internals/formats.md before you add one.
+ */
 #define LS_RECORD_FORMAT 10
-#define LS_RECORD_FORMAT_LOWEST 2
+#define LS_RECORD_FORMAT_LOWEST 9
 #define LS_FORMAT_EARLY_VOTE 4    /* the first with ls_member.early_vote */
 #define LS_FORMAT_INCONSISTENT 5  /* the first with LS_ABSENCE_INCONSISTENT */
 #define LS_FORMAT_EXPECTED 4      /* the first with ls_member.expected and ls_config.missing */
@@ -164,7 +165,7 @@ struct ls_cluster_plan {
 enum ls_move_reason {
     LS_MOVE_NONE = 0,
     LS_MOVE_FIRST = 1,  /* of this epoch */
-    LS_MOVE_RAISED = 2, /* it led when the cluster was raised to LS_FORMAT_WRITER */
+    LS_MOVE_RAISED = 2, /* it led when an earlier release raised the cluster to format 8 */
     LS_MOVE_FAILED = 3,
     LS_MOVE_STOPPED = 4,
     LS_MOVE_REFUSED = 5,
@@ -195,7 +196,7 @@ static inline bool ls_appointment_names(const struct ls_appointment *a, const st
 /* A takeover (rule 50, takeover) raises the epoch to the next multiple of this. The quotient is the
  * epoch's *generation*. */
 #define LS_EPOCH_LEAP 1000000
-/* From format 5 on, an epoch that continues a log begins its id with as many bytes of the one
+/* An epoch that continues a log begins its id with as many bytes of the one
  * before. A bootstrap without a log counts epochs from 1 again, so generations are compared only
  * within such a family. */
 #define LS_EPOCH_FAMILY_BYTES 4
@@ -242,6 +243,12 @@ struct ls_config {
     struct ls_trust trust;
 };
 
+/* Whether an earlier release has stored this configuration, in a format that is only decoded. */
+static inline bool ls_config_is_outdated(const struct ls_config *c)
+{
+    return c->count > 0 && c->format < LS_RECORD_FORMAT_LOWEST;
+}
+
 struct ls_member_state {
     struct ls_uuid id;
     uint64_t incarnation;
@@ -268,8 +275,6 @@ enum ls_rc ls_member_state_decode(const void *data, size_t size, struct ls_membe
 bool ls_cut_encode(int64_t cut, struct ls_writer *w);
 enum ls_rc ls_cut_decode(const void *data, size_t size, int64_t *out, struct ls_error *err);
 
-/* Returns the member without the flags that a node of this format would refuse (rule 27). */
-struct ls_member ls_member_at_format(const struct ls_member *m, uint16_t format);
 /* Encodes one member, for a configuration or a message. */
 bool ls_member_encode(const struct ls_member *m, struct ls_writer *w);
 bool ls_member_decode(struct ls_reader *r, struct ls_member *out);

@@ -40,7 +40,7 @@ struct ls_core;
 #define LS_CORE_BIG_BYTES 65536 /* big_bytes, except in tests */
 #define LS_CORE_BIG_ID (UINT64_C(1) << 62)
 
-#define LS_CORE_MAX_EARLY 64 /* the early_window of cluster format 6 */
+#define LS_CORE_MAX_EARLY 64 /* the early_window of every node */
 /* The least time between two writers. The first one's last answer may be repeated for
  * LS_HEALTH_WRITER_FRESH_US (plugin/health/sampler.h), and it learns of a closed connection late.
  */

@@ -14,8 +14,7 @@
 
 static bool is_on(const struct ls_core *c)
 {
-    return c->params.commit_early && c->params.sync_majority &&
-           c->committed.format >= LS_FORMAT_EARLY_COMMIT;
+    return c->params.commit_early && c->params.sync_majority;
 }
 
 /* ---- what the other nodes have written ---- */
@@ -30,7 +29,7 @@ void core_early_commit_on_append(struct ls_core *c, const struct ls_msg *m)
         const struct ls_entry *e = &m->u.append.entries[i];
         struct peer *p = e->type == LS_ENTRY_WRITESET ? core_peers_find(c, &e->sub.origin) : NULL;
 
-        if (p != NULL && !p->early.waits && p->format >= LS_FORMAT_EARLY_COMMIT) {
+        if (p != NULL && !p->early.waits) {
             p->early.waits = ls_uuid_equal(&p->id, &c->leader_id) ||
                              !core_quorum_pair_is_majority(c, &p->id, &c->leader_id);
         }
@@ -88,8 +87,7 @@ bool core_early_commit_is_possible(const struct ls_core *c, const struct ls_conf
         }
         synced += is_synced_voter(&config->members[i]);
     }
-    return synced >= SYNCED_MIN && c->params.early_window > 0 &&
-           config->format >= LS_FORMAT_EARLY_COMMIT;
+    return synced >= SYNCED_MIN && c->params.early_window > 0;
 }
 
 /* A desynced node is paused or backed up. A leader that lacks these entries goes by the states

@@ -28,8 +28,7 @@ void core_early_vote_on_submit(struct ls_core *c, const struct ls_event *ev)
 
 bool core_early_vote_is_offered(const struct ls_core *c)
 {
-    return c->awaits_data && c->requested_sst && !core_is_joining(c) && !core_is_leaving(c) &&
-           c->latest.format >= LS_FORMAT_EARLY_VOTE;
+    return c->awaits_data && c->requested_sst && !core_is_joining(c) && !core_is_leaving(c);
 }
 
 /* How many voters may fail, whichever they are. `changed` counts with the given role. */
@@ -69,9 +68,9 @@ bool core_early_vote_is_wanted(const struct ls_config *next, const struct ls_mem
                                const struct peer *p)
 {
     LS_ASSERT(m->role == LS_MEMBER_LEARNER);
-    return next->format >= LS_FORMAT_EARLY_VOTE && p->progress.in_sst && !p->join.wanted &&
-           !p->wants_leave && p->incarnation == m->incarnation && !m->no_data &&
-           m->state == LS_NODE_JOINER && is_of_use(next, m);
+    return p->progress.in_sst && !p->join.wanted && !p->wants_leave &&
+           p->incarnation == m->incarnation && !m->no_data && m->state == LS_NODE_JOINER &&
+           is_of_use(next, m);
 }
 
 bool core_early_vote_review(const struct ls_core *c, struct ls_config *next)

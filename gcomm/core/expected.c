@@ -97,10 +97,9 @@ void ls_expected_follow(const struct ls_config *before, struct ls_config *next,
         is_new[i] = old == NULL;
         m->expected = 0; /* what a joiner claims for itself does not count */
         m->expected =
-            next->format >= LS_FORMAT_EXPECTED &&
-            (ls_expected_is_established(m) || (old != NULL && ls_expected_is_established(old)));
+            ls_expected_is_established(m) || (old != NULL && ls_expected_is_established(old));
     }
-    if (!continues || next->format < LS_FORMAT_EXPECTED) {
+    if (!continues) {
         return;
     }
     next->missing_count = before->missing_count;

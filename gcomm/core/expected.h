@@ -10,8 +10,7 @@ typedef enum ls_absence ls_expected_why(void *ctx, const struct ls_member *m,
                                         const struct ls_config *next);
 
 /* Sets next->missing and the members' `expected`, from `before` and from the members of `next`.
- * Nothing is carried over from another cluster, and nothing is recorded below LS_FORMAT_EXPECTED.
- */
+ * Nothing is carried over from another cluster. */
 void ls_expected_follow(const struct ls_config *before, struct ls_config *next,
                         ls_expected_why *why, void *ctx);
 

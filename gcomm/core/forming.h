@@ -14,7 +14,6 @@
 
 #include "gcomm/core/start.h"
 
-#define LS_FORMING_WIRE_VERSION 4
 #define LS_FORMING_SILENT UINT64_C(0)     /* the statement of a node that takes no part */
 #define LS_FORMING_INCOMPLETE UINT64_C(1) /* of an empty node without a whole roster */
 

@@ -34,7 +34,7 @@ static bool is_news(const struct ls_config *config, const struct ls_uuid *id,
 {
     struct ls_key_id recorded = ls_trust_key_of(&config->trust, id);
 
-    return config->format >= LS_FORMAT_TRUST && memcmp(&recorded, key, sizeof(recorded)) != 0 &&
+    return memcmp(&recorded, key, sizeof(recorded)) != 0 &&
            !ls_trust_is_revoked(&config->trust, key);
 }
 
@@ -56,7 +56,7 @@ static bool has_new_key(const struct ls_core *c, const struct ls_config *config,
 
 void core_keys_offer(struct ls_core *c, const struct peer *p)
 {
-    if (p->up && p->format >= LS_FORMAT_TRUST && !ls_key_id_is_zero(&c->keys.own)) {
+    if (p->up && !ls_key_id_is_zero(&c->keys.own)) {
         send_key(c, &p->id);
     }
 }
@@ -122,7 +122,7 @@ bool core_keys_have_news(const struct ls_core *c)
 
 void core_keys_record(struct ls_core *c, struct ls_config *next)
 {
-    if (next->format >= LS_FORMAT_TRUST && ls_uuid_equal(&c->latest.group, &next->group)) {
+    if (ls_uuid_equal(&c->latest.group, &next->group)) {
         next->trust = c->latest.trust;
     } else {
         memset(&next->trust, 0, sizeof(next->trust));

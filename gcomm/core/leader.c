@@ -278,9 +278,8 @@ static void acknowledge_as_reader(struct ls_core *c, struct peer *p)
     struct ls_log_pos pos;
 
     if (s->own_sent > told && s->own_sent > c->commit && held > told && held > c->commit &&
-        !c->params.ack_all && c->latest.format >= LS_FORMAT_READERS &&
-        core_read_grant_binds(c, p) && core_read_grant_is_reader(&c->latest, &c->me.id) &&
-        core_store_pos_at(c, held, &pos)) {
+        !c->params.ack_all && core_read_grant_binds(c, p) &&
+        core_read_grant_is_reader(&c->latest, &c->me.id) && core_store_pos_at(c, held, &pos)) {
         s->ack_sent = held;
         core_follower_send_ack(c, &p->id, &pos);
     }

@@ -14,10 +14,6 @@
 #include "gcomm/core/leader.h"
 #include "gcomm/core/store.h"
 
-#define LINEAGE_VERSION 3 /* of the wire and of the cluster format */
-#define COMMIT_VERSION 4  /* of the wire */
-#define BASE_VERSION 5    /* of the wire: the commit that is named may be a log's base */
-#define AHEAD_VERSION 6   /* of the wire */
 #define VIEW_LEAP_MAX (INT64_C(1) << 32)
 
 static uint32_t member_tag(const struct ls_uuid *id)
@@ -46,11 +42,6 @@ static struct ls_view_link link_to(const struct ls_lineage *l)
     return link;
 }
 
-bool core_lineage_is_recorded(const struct ls_core *c, const struct ls_config *config)
-{
-    return c->stores_views && config->format >= LINEAGE_VERSION;
-}
-
 /* A history can fork wherever it continues from disks alone, which may be copies, or without a
  * quorum. Both sides may then have the same members at the same seqnos, and the view's number is
  * the only other thing that the server stores. So it leaps by a random amount there. A cluster's
@@ -59,8 +50,7 @@ int64_t core_lineage_next_view(struct ls_core *c, const struct ls_config *next)
 {
     bool may_fork = next->view > 0 && (next->is_bootstrap || core_is_joining(c));
 
-    if (!may_fork || !core_lineage_is_recorded(c, next) ||
-        next->view > LS_COUNT_MAX - 2 * VIEW_LEAP_MAX) {
+    if (!may_fork || !c->stores_views || next->view > LS_COUNT_MAX - 2 * VIEW_LEAP_MAX) {
         return next->view + 1;
     }
     return next->view + 2 + (int64_t)(ls_prng_next(&c->prng) % VIEW_LEAP_MAX);
@@ -249,7 +239,7 @@ void core_lineage_name_commit(struct ls_core *c, const struct peer *p, struct ls
     uint64_t shown = early ? c->commit : c->data_index;
     struct ls_entry e;
 
-    if (c->me.no_data || p->format < COMMIT_VERSION) {
+    if (c->me.no_data) {
         return;
     }
     for (uint64_t i = join->u.join.pos.index;
@@ -262,18 +252,18 @@ void core_lineage_name_commit(struct ls_core *c, const struct peer *p, struct ls
         }
     }
     /* The database has what came before the log, as after an SST. */
-    if (p->format >= BASE_VERSION && c->base.seqno > 0) {
+    if (c->base.seqno > 0) {
         join->flags |= LS_JOIN_COMMIT;
         join->u.join.last_commit = c->base;
     }
 }
 
-void core_lineage_offer(const struct ls_core *c, const struct peer *p, struct ls_msg *join)
+void core_lineage_offer(const struct ls_core *c, struct ls_msg *join)
 {
-    if (c->lineage.count > 0 && p->format >= LINEAGE_VERSION) {
+    if (c->lineage.count > 0) {
         join->flags |= LS_JOIN_LINEAGE;
         join->u.join.lineage = c->lineage;
-    } else if (c->lineage.ahead.term != 0 && p->format >= AHEAD_VERSION) {
+    } else if (c->lineage.ahead.term != 0) {
         join->flags |= LS_JOIN_LINEAGE | LS_JOIN_AHEAD;
         join->u.join.lineage = c->lineage;
     }
@@ -298,25 +288,18 @@ static const char *why_unproven(const struct ls_core *c, const struct ls_msg *m)
     case LS_LINEAGE_PURGED:
         return "the leader's write-set log does not reach back to that seqno";
     case LS_LINEAGE_UNRECORDED:
-        return "the cluster has no record of its view at that seqno, which needs cluster format 3";
+        return "the cluster has no record of its view at that seqno";
     default:
-        return "the leader did not compare it: it runs an older release, or this node's "
-               "write-set log has diverged";
+        return "the leader did not compare it: this node's write-set log has diverged";
     }
 }
 
-/* Rule 56. A leader of an older release does not compare the term. In its cluster a database has
- * only committed entries, and an epoch keeps those. */
+/* Decides on a database that is beyond its log (rule 56). */
 static enum ls_data_fate fate_of_ahead(struct ls_core *c, const struct ls_msg *m, bool diverged)
 {
-    const struct ls_config *config = m->u.welcome.config;
     int64_t seqno = c->lineage.position.seqno;
     uint8_t result = (m->flags & LS_WELCOME_LINEAGE) != 0 ? m->u.welcome.lineage : 0;
 
-    if (result == 0 && config->format < AHEAD_VERSION &&
-        ls_uuid_equal(&config->epoch_id, &c->lineage.ahead.epoch_id)) {
-        return LS_DATA_UNDECIDED;
-    }
     if (result == LS_LINEAGE_PROVEN && !diverged && seqno >= m->u.welcome.base.seqno) {
         core_log(c, LS_LOGGER_INFO,
                  "This node's data (seqno %lld, term %llu) is part of the cluster's history. No "

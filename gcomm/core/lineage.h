@@ -4,8 +4,6 @@
 
 #include "gcomm/core/internal.h"
 
-/* Whether a view of this configuration carries its seqno and a link to the view before. */
-bool core_lineage_is_recorded(const struct ls_core *c, const struct ls_config *config);
 /* The number of the view that follows `next`, whose is_bootstrap is set. */
 int64_t core_lineage_next_view(struct ls_core *c, const struct ls_config *next);
 /* Makes the next view point to the one in force. Call it before `next` is adopted. */
@@ -24,7 +22,7 @@ bool core_lineage_lacks_commit(struct ls_core *c, const struct ls_log_pos *commi
 /* Joiner: adds the last committed write-set of its log to a JOIN, if the peer understands it. */
 void core_lineage_name_commit(struct ls_core *c, const struct peer *p, struct ls_msg *join);
 /* Joiner: adds its lineage to a JOIN, if it has one and the peer understands it. */
-void core_lineage_offer(const struct ls_core *c, const struct peer *p, struct ls_msg *join);
+void core_lineage_offer(const struct ls_core *c, struct ls_msg *join);
 /* Joiner: logs the leader's answer, and returns what becomes of the database. diverged: this node's
  * log has commits that the cluster lacks. */
 enum ls_data_fate core_lineage_on_welcome(struct ls_core *c, const struct ls_msg *m, bool diverged);

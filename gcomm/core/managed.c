@@ -13,7 +13,7 @@ static bool may_miss_database(const struct ls_config *config)
             return true;
         }
     }
-    return config->format < LS_FORMAT_EXPECTED;
+    return false;
 }
 
 static uint64_t held_by(const struct ls_core *c, const struct ls_member *m)

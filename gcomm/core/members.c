@@ -43,6 +43,13 @@ void core_members_propose_config(struct ls_core *c, struct ls_config *next, bool
     bool ok;
 
     LS_ASSERT(is_bootstrap ? is_view : c->pending_index == 0);
+    /* This entry is the whole migration of a cluster that an earlier release has left (rule 27). */
+    if (ls_config_is_outdated(next)) {
+        next->format = LS_RECORD_FORMAT_LOWEST;
+    }
+    LS_ASSERT(next->count > 0 && next->format <= LS_RECORD_FORMAT);
+    LS_ASSERT(is_bootstrap || next->format >= c->latest.format);
+    LS_ASSERT(is_bootstrap || ls_uuid_equal(&next->group, &c->latest.group));
     next->is_view = is_view;
     next->is_bootstrap = is_bootstrap;
     if (is_bootstrap) {
@@ -50,7 +57,7 @@ void core_members_propose_config(struct ls_core *c, struct ls_config *next, bool
     }
     if (is_view) {
         next->view = core_lineage_next_view(c, next);
-        next->view_seqno = core_lineage_is_recorded(c, next) ? c->last.seqno + 1 : 0;
+        next->view_seqno = c->stores_views ? c->last.seqno + 1 : 0;
     }
     ok = ls_config_encode(next, &w);
     LS_ASSERT(ok);
@@ -409,7 +416,7 @@ static void send_leave(struct ls_core *c, const struct ls_uuid *to)
 {
     struct ls_msg *m = core_send(c, to, LS_MSG_LEAVE);
 
-    if (c->leaves_inconsistent && c->latest.format >= LS_FORMAT_INCONSISTENT) {
+    if (c->leaves_inconsistent) {
         m->flags |= LS_LEAVE_INCONSISTENT;
     }
     m->u.leave.id = c->me.id;
@@ -722,7 +729,6 @@ void core_members_send_join(struct ls_core *c)
     }
     for (uint32_t i = 0; i < c->peer_count && c->role != LS_ROLE_LEFT; i++) {
         struct ls_msg *m;
-        struct ls_member me;
         const struct peer *p = &c->peers[i];
         if (!p->up || core_site_is_outdated(c, p)) {
             continue;
@@ -731,17 +737,14 @@ void core_members_send_join(struct ls_core *c)
             log_data_protected(c, p);
             continue;
         }
-        if (!core_roles_propose(c, p, &me)) {
-            continue;
-        }
         core_keys_offer(c, p);
         m = core_send(c, &p->id, LS_MSG_JOIN);
-        m->u.join.me = me;
+        m->u.join.me = core_roles_propose(c, p);
         m->u.join.pos = pos;
         m->u.join.epoch = c->latest.epoch;
         m->u.join.need_state = core_needs_sst(c);
         m->flags = core_ddl_recovery_is_eligible(c) ? LS_JOIN_INTERRUPTED_DDL : 0;
-        core_lineage_offer(c, p, m);
+        core_lineage_offer(c, m);
         core_lineage_name_commit(c, p, m);
         core_reach_join_sent(c, m);
     }

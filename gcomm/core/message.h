@@ -31,17 +31,17 @@ enum ls_msg_type {
     LS_MSG_EPOCH = 17,    /* the sender's cluster state UUID and epoch (rule 17, epochs) */
     LS_MSG_CHANGE = 18,   /* a member's request; see enum ls_change_kind */
     LS_MSG_SPARE = 19,    /* leader to an arbitrator: how far it may purge its log */
-    /* Where the sender's log starts (rule 30, a leader that can serve the IST); since version 3. */
+    /* Where the sender's log starts (rule 30, a leader that can serve the IST). */
     LS_MSG_REACH = 20,
-    /* How well the sender serves writes (rule 63, the writer); since version 8. */
+    /* How well the sender serves writes (rule 63, the writer). */
     LS_MSG_WRITE_ABILITY = 21,
-    LS_MSG_PROMISE = 22, /* rule 64 (the writer's lease); since version 8 */
+    LS_MSG_PROMISE = 22, /* rule 64 (the writer's lease) */
 };
 
 enum ls_write_ability_flag {
     LS_WRITE_ABILITY_CHECKED = 1, /* a proxy checks the sender */
 };
-/* The other bits are the sender's ls_sync_grade(). Release 0.6.0 sends 0, and ignores them. */
+/* The other bits are the sender's ls_sync_grade(). */
 #define LS_WRITE_ABILITY_GRADE_SHIFT 1
 
 enum ls_promise_kind {
@@ -57,13 +57,13 @@ enum ls_vote_flag {
 enum ls_join_flag {
     /* The sender crashed during a TOI statement (rule 22, interrupted DDL). */
     LS_JOIN_INTERRUPTED_DDL = 1,
-    LS_JOIN_AHEAD = 0x20,   /* `lineage.ahead` is set too; since version 6 */
-    LS_JOIN_COMMIT = 0x40,  /* `last_commit` is set; since version 4 */
-    LS_JOIN_LINEAGE = 0x80, /* `lineage` is set; since version 3 */
+    LS_JOIN_AHEAD = 0x20,   /* `lineage.ahead` is set too */
+    LS_JOIN_COMMIT = 0x40,  /* `last_commit` is set */
+    LS_JOIN_LINEAGE = 0x80, /* `lineage` is set */
 };
 
 enum ls_leave_flag {
-    LS_LEAVE_INCONSISTENT = 1, /* the sender's data differ; only from cluster format 5 on */
+    LS_LEAVE_INCONSISTENT = 1, /* the sender's data differ */
 };
 
 enum ls_welcome_flag {
@@ -121,24 +121,23 @@ enum ls_reach_flag {
 };
 
 enum ls_change_kind {
-    LS_CHANGE_WEIGHT = 1,  /* `value` is the weight of `id` from now on */
-    LS_CHANGE_EVICT = 2,   /* evict `id`; zero: lift all evictions */
-    LS_CHANGE_FORMAT = 3,  /* raise the cluster to the format `value`; since version 3 */
-    LS_CHANGE_FORGET = 4,  /* stop expecting the missing node `id`; at cluster format 4 */
-    LS_CHANGE_ROLE = 5,    /* `id` is to be a replica (`value` 1) or a voter; at cluster format 5 */
-    LS_CHANGE_KEY = 12,    /* `key` is the sender's from now on; since version 5 */
-    LS_CHANGE_REMOVE = 13, /* remove `id` for good, and revoke `key`; at cluster format 5 */
-    /* At cluster format 5: */
+    LS_CHANGE_WEIGHT = 1,     /* `value` is the weight of `id` from now on */
+    LS_CHANGE_EVICT = 2,      /* evict `id`; zero: lift all evictions */
+    LS_CHANGE_FORMAT = 3,     /* raise the cluster to the format `value` */
+    LS_CHANGE_FORGET = 4,     /* stop expecting the missing node `id` */
+    LS_CHANGE_ROLE = 5,       /* `id` is to be a replica (`value` 1) or a voter */
+    LS_CHANGE_KEY = 12,       /* `key` is the sender's from now on */
+    LS_CHANGE_REMOVE = 13,    /* remove `id` for good, and revoke `key` */
     LS_CHANGE_SITE = 8,       /* move the votes to the site of the member `id` */
     LS_CHANGE_SUPERSEDED = 9, /* the epoch `id` was taken over by the generation `value` */
-    /* At LS_FORMAT_PLAN, with the version of the plan as `value` (rule 54, the operator's plan): */
+    /* With the version of the plan as `value` (rule 54, the operator's plan): */
     LS_CHANGE_WRITER = 16,    /* `id` is the preferred writer; zero: none is */
     LS_CHANGE_TAKE_TURN = 17, /* `id`, the sender, takes the turn to restart if that is free */
     LS_CHANGE_END_TURN = 18,
-    /* The same at LS_FORMAT_TRANSPARENT; `id` is the sender (rule 65, the switch): */
+    /* The same; `id` is the sender (rule 65, the switch): */
     LS_CHANGE_TRANSPARENT_ON = 19,
     LS_CHANGE_TRANSPARENT_OFF = 20,
-    /* The same at LS_FORMAT_OTHER_ENGINES, in the order of enum ls_engine_policy: */
+    /* The same, in the order of enum ls_engine_policy: */
     LS_CHANGE_ENGINES_CONVERT = 21,
     LS_CHANGE_ENGINES_REFUSE = 22,
     LS_CHANGE_ENGINES_KEEP = 23,
@@ -168,7 +167,7 @@ enum ls_append_flag {
     LS_APPEND_META_ONLY = 1, /* the only entry is large, and the receiver holds its payload */
     LS_APPEND_VERDICTS = 2,  /* to learners: the entries carry their certification results */
     LS_APPEND_LEASED = 4,    /* other nodes hold read leases, and all have what leader_held says */
-    LS_APPEND_READING = 8,   /* ENTRIES without any: the answer is being read; since version 4 */
+    LS_APPEND_READING = 8,   /* ENTRIES without any: the answer is being read */
 };
 
 enum ls_read_flag {
@@ -291,7 +290,7 @@ enum ls_ack_flag {
     /* The sender has requested an SST, and could vote meanwhile (rule 36, a log without a
      * database). */
     LS_ACK_IN_SST = 16,
-    /* The sender wants to be a reader (rule 32, read leases); since version 6. */
+    /* The sender wants to be a reader (rule 32, read leases). */
     LS_ACK_READER = 32,
     /* No acknowledgement: `pos` is written, but not synced (rule 57, early commit). */
     LS_ACK_WRITTEN = 64,

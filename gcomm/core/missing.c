@@ -37,10 +37,9 @@ struct evidence {
     struct ls_uuid successors[LS_MAX_MEMBERS];
 };
 
-static enum ls_absence why_left(bool inconsistent, const struct ls_config *next)
+static enum ls_absence why_left(bool inconsistent)
 {
-    return inconsistent && next->format >= LS_FORMAT_INCONSISTENT ? LS_ABSENCE_INCONSISTENT
-                                                                  : LS_ABSENCE_STOPPED;
+    return inconsistent ? LS_ABSENCE_INCONSISTENT : LS_ABSENCE_STOPPED;
 }
 
 static enum ls_absence why_gone(void *ctx, const struct ls_member *m, const struct ls_config *next)
@@ -51,13 +50,13 @@ static enum ls_absence why_gone(void *ctx, const struct ls_member *m, const stru
     bool met = p != NULL && p->incarnation == m->incarnation;
 
     if (ls_uuid_equal(&m->id, &c->me.id)) {
-        return why_left(c->leaves_inconsistent, next);
+        return why_left(c->leaves_inconsistent);
     }
     if (core_member_requests_is_evicted(c, &m->id)) {
         return LS_ABSENCE_EVICTED;
     }
     if (p != NULL && p->wants_leave && p->leave_incarnation == m->incarnation) {
-        return why_left(p->leaves_inconsistent, next);
+        return why_left(p->leaves_inconsistent);
     }
     struct peer *successor = find_successor(c, m, next, p != NULL ? p->heard_us : 0);
     if (successor != NULL && ls_config_find(&c->latest, &successor->id) != NULL) {

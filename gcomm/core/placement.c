@@ -18,8 +18,7 @@
  * The leader is a donor, desynced or unwilling (rule 14). It transfers to a member that is none of
  * these, and to the writer if it can.
  *
- * The writer (rule 63) follows no transfer, except below LS_FORMAT_WRITER, where it is the leader.
- */
+ * The writer (rule 63) follows no transfer. */
 #include "gcomm/core/placement.h"
 
 #include "gcomm/core/actions.h"
@@ -228,7 +227,7 @@ static void next_sample(struct ls_core *c)
     }
 }
 
-/* A peer of 0.4.0 is willing even if it is stalled, so what it has applied counts first. */
+/* A peer may be stalled and not say so yet, so what it has applied counts first. */
 static bool is_further(const struct peer *p, const struct peer *than)
 {
     return p->progress.applied != than->progress.applied

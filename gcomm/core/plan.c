@@ -38,18 +38,18 @@ static bool apply(const struct ls_config *config, const struct ls_plan_request *
     const struct ls_member *m = ls_config_find(config, &r->id);
     const uint8_t engines = ls_change_other_engines(r->kind);
 
-    if (config->format < LS_FORMAT_PLAN || r->version != plan->version) {
+    if (r->version != plan->version) {
         return false;
     }
     if (is_switch(r->kind)) {
         const bool on = r->kind == LS_CHANGE_TRANSPARENT_ON;
 
-        if (config->format < LS_FORMAT_TRANSPARENT || on == (plan->transparent_since != 0)) {
+        if (on == (plan->transparent_since != 0)) {
             return false;
         }
         plan->transparent_since = on ? next_seqno : 0;
     } else if (engines != 0) {
-        if (config->format < LS_FORMAT_OTHER_ENGINES || engines == plan->other_engines) {
+        if (engines == plan->other_engines) {
             return false;
         }
         plan->other_engines = engines;
@@ -140,11 +140,11 @@ void core_plan_record(struct ls_core *c, struct ls_config *next)
 static void take_options(const struct ls_core_params *params, struct ls_config *first,
                          int64_t seqno)
 {
-    if (params->transparent && first->format >= LS_FORMAT_TRANSPARENT) {
+    if (params->transparent) {
         first->plan.version = 1;
         first->plan.transparent_since = seqno + 1;
     }
-    if (params->other_engines != 0 && first->format >= LS_FORMAT_OTHER_ENGINES) {
+    if (params->other_engines != 0) {
         first->plan.version = 1;
         first->plan.other_engines = params->other_engines;
     }

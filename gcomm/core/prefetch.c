@@ -9,8 +9,6 @@
 #include "gcomm/core/reconfigure.h"
 #include "gcomm/core/store.h"
 
-#define READING_VERSION 4 /* of the wire */
-
 static bool is_at_hand(struct ls_core *c, const struct ls_core_log *log, struct ls_need need)
 {
     if (log->prepare == NULL || log->prepare(log->ctx, &need)) {
@@ -174,7 +172,7 @@ void core_prefetch_defer_fetch(struct ls_core *c, const struct ls_uuid *from,
 
     p->fetch.term = c->term;
     p->fetch.pos = *pos;
-    if (p->format >= READING_VERSION && c->now_us - p->fetch.told_us >= c->params.heartbeat_us) {
+    if (c->now_us - p->fetch.told_us >= c->params.heartbeat_us) {
         struct ls_msg *m = core_send(c, from, LS_MSG_ENTRIES);
 
         *m = (struct ls_msg){.type = m->type, .flags = LS_APPEND_READING, .term = m->term};

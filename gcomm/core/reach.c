@@ -15,7 +15,6 @@
 
 #include <stdio.h>
 
-#define REACH_VERSION 3       /* of the wire */
 #define DEFER_US 5000000      /* then the joiner receives an SST after all */
 #define RETRY_US 1000000      /* of a transfer that had no effect */
 #define ASKING_US 2000000     /* a joiner repeats its request much sooner */
@@ -44,7 +43,7 @@ static void report(struct ls_core *c, const struct peer *p)
 {
     struct reach r = own_reach(c);
 
-    if (r.known && p->up && p->format >= REACH_VERSION) {
+    if (r.known && p->up) {
         struct ls_msg *m = core_send(c, &p->id, LS_MSG_REACH);
         m->flags = r.offered ? LS_REACH_OFFERED : 0;
         m->u.reach.index = r.index;
@@ -270,7 +269,7 @@ bool core_reach_could_serve_all(const struct ls_core *c, const struct peer *succ
     if (!own.known) {
         return true;
     }
-    if (!its.known) { /* an older release has no archive */
+    if (!its.known) { /* until it reports, assume that it has no archive */
         its = (struct reach){.offered = true, .index = core_reach_archived(c), .seqno = INT64_MAX};
     }
     for (uint32_t i = 0; i < c->peer_count; i++) {

@@ -147,15 +147,13 @@ static void note_pace(const struct ls_core *c, struct reader_pace *pace, uint64_
     }
 }
 
-/* A follower does not know which readers hold a lease, so it waits for all of them. Below
- * LS_FORMAT_READERS it need not wait for the leader, whose reads then cover its whole log. */
+/* A follower does not know which readers hold a lease, so it waits for all of them. */
 static uint64_t acked_by_readers(const struct ls_core *c, const struct ls_config *config,
                                  uint64_t index)
 {
     for (uint32_t i = 0; i < config->count; i++) {
         const struct ls_member *m = &config->members[i];
-        if (m->reader && m->role == LS_MEMBER_VOTER && !ls_uuid_equal(&m->id, &c->me.id) &&
-            (config->format >= LS_FORMAT_READERS || !ls_uuid_equal(&m->id, &c->leader_id))) {
+        if (m->reader && m->role == LS_MEMBER_VOTER && !ls_uuid_equal(&m->id, &c->me.id)) {
             const struct peer *p = core_peers_find(c, &m->id);
             uint64_t acked = p != NULL ? p->acked : 0;
             index = acked < index ? acked : index;

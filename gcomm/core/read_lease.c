@@ -62,12 +62,6 @@ static void finish_round(struct ls_core *c)
     }
 }
 
-/* Below LS_FORMAT_READERS, followers commit without a leader that holds a lease. */
-static bool is_awaited(const struct ls_core *c)
-{
-    return c->role != LS_ROLE_LEADER || c->committed.format >= LS_FORMAT_READERS;
-}
-
 static void renew(struct ls_core *c)
 {
     struct read_lease_state *l = &c->read_lease;
@@ -77,7 +71,7 @@ static void renew(struct ls_core *c)
         (current && c->now_us - l->asked_us < (l->open ? 2 * RENEW_US : RENEW_US))) {
         return;
     }
-    if (c->role == LS_ROLE_LEADER && is_awaited(c) && !core_read_grant_suits_leader(c)) {
+    if (c->role == LS_ROLE_LEADER && !core_read_grant_suits_leader(c)) {
         return;
     }
     if (!current) {
@@ -88,7 +82,7 @@ static void renew(struct ls_core *c)
     l->open = true;
     l->asked_us = c->now_us;
     l->granted = c->role == LS_ROLE_LEADER ? c->last.index : 0;
-    if (c->role == LS_ROLE_LEADER && is_awaited(c)) {
+    if (c->role == LS_ROLE_LEADER) {
         l->own_until_us = c->now_us + READ_LEASE_US;
     }
     for (uint32_t i = 0; i < c->peer_count; i++) {
@@ -102,7 +96,7 @@ static void renew(struct ls_core *c)
 /* Other nodes can commit before this one knows, but only what it has acknowledged. */
 static uint64_t leased_index(const struct ls_core *c)
 {
-    uint64_t index = is_awaited(c) ? c->follower.highest_ack : c->last.index;
+    uint64_t index = c->follower.highest_ack;
 
     index = index > c->read_lease.floor ? index : c->read_lease.floor;
     index = index > c->early.index ? index : c->early.index; /* rule 57 */

@@ -16,9 +16,8 @@ void core_readers_note_use(struct ls_core *c)
 
 void core_readers_tick(struct ls_core *c)
 {
-    bool wanted = c->now_us < c->read_lease.reader_until_us &&
-                  c->committed.format >= LS_FORMAT_READERS &&
-                  core_quorum_is_voter(&c->latest, &c->me.id);
+    bool wanted =
+        c->now_us < c->read_lease.reader_until_us && core_quorum_is_voter(&c->latest, &c->me.id);
 
     if (c->params.reader_idle_us != 0 && wanted != c->me.reader) {
         c->me.reader = wanted;
@@ -26,18 +25,11 @@ void core_readers_tick(struct ls_core *c)
     }
 }
 
-uint8_t core_readers_ack_flag(const struct ls_core *c, const struct ls_uuid *to)
-{
-    const struct peer *p = c->me.reader ? core_peers_find(c, to) : NULL;
-
-    return p != NULL && p->format >= LS_FORMAT_READERS ? LS_ACK_READER : 0;
-}
-
 bool core_readers_apply(const struct ls_core *c, struct ls_config *next)
 {
     bool changed = false;
 
-    for (uint32_t i = 0; next->format >= LS_FORMAT_READERS && i < next->count; i++) {
+    for (uint32_t i = 0; i < next->count; i++) {
         struct ls_member *m = &next->members[i];
         const struct peer *p = core_peers_find(c, &m->id);
         uint8_t before = m->reader;

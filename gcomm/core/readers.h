@@ -7,8 +7,6 @@
 /* This node has a causal read that a lease serves, or would serve. */
 void core_readers_note_use(struct ls_core *c);
 void core_readers_tick(struct ls_core *c);
-/* LS_ACK_READER or 0, for an acknowledgement to this node. */
-uint8_t core_readers_ack_flag(const struct ls_core *c, const struct ls_uuid *to);
 /* Leader: puts what the members want into `next`. False: it has that already. */
 bool core_readers_apply(const struct ls_core *c, struct ls_config *next);
 

@@ -322,7 +322,7 @@ static bool change_joiners(struct ls_core *c, struct ls_config *next)
         struct peer *p = &c->peers[i];
         /* It may have asked before its eviction. */
         p->join.wanted &= !core_member_requests_is_evicted(c, &p->id);
-        if (!p->join.wanted || !p->up || core_format_refuses(c, p) || core_roles_refuses(c, p) ||
+        if (!p->join.wanted || !p->up || core_format_refuses(c, p) ||
             !core_prefetch_admission(c, p) || core_reach_defers_join(c, p)) {
             continue;
         }

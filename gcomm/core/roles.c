@@ -13,9 +13,6 @@
 #include <string.h>
 
 #define REQUEST_US 1000000 /* one that lasted would take effect after its command had failed */
-#define NEEDS_FORMAT                                                                               \
-    "a replica (node.role=replica) needs cluster format 5. Upgrade all nodes, run 'lockstepctl "   \
-    "upgrade-format', and start this node again"
 
 /* What a configuration says of a member or a missing node. */
 struct record {
@@ -87,32 +84,13 @@ bool core_roles_is_replica(const struct ls_core *c, const struct ls_uuid *id)
 
 /* The cluster may have forgotten this node. It is then a replica if its option or its log says so.
  */
-bool core_roles_propose(struct ls_core *c, const struct peer *p, struct ls_member *me)
+struct ls_member core_roles_propose(const struct ls_core *c, const struct peer *p)
 {
     bool same_cluster = !p->epoch_known || ls_uuid_equal(&p->epoch.group, &c->latest.group);
+    struct ls_member me = c->me;
 
-    *me = c->me;
-    me->replica = me->asks_replica || (same_cluster && core_roles_is_own_replica(c));
-    if (!me->replica || p->format >= LS_FORMAT_REPLICAS) {
-        *me = ls_member_at_format(me, p->format);
-        return true;
-    }
-    if (p->epoch_known && p->primary && c->latest.format < LS_FORMAT_REPLICAS) {
-        core_log(c, LS_LOGGER_ERROR, "Not joining node %s, which runs an older release: %s",
-                 LS_UUID_STR(&p->id), NEEDS_FORMAT);
-        core_members_left(c, NEEDS_FORMAT);
-    }
-    return false;
-}
-
-bool core_roles_refuses(struct ls_core *c, struct peer *p)
-{
-    if (!p->join.member.replica || c->latest.format >= LS_FORMAT_REPLICAS) {
-        return false;
-    }
-    core_members_refuse(c, p, LS_REFUSE_VERSION, NEEDS_FORMAT);
-    p->join.wanted = false;
-    return true;
+    me.replica = me.asks_replica || (same_cluster && core_roles_is_own_replica(c));
+    return me;
 }
 
 /* Until the votes have been moved for the first time, they are where the leader is. */
@@ -149,7 +127,7 @@ void core_roles_admitted(struct ls_core *c, const struct ls_config *config)
 
 void core_roles_request(struct ls_core *c, const struct ls_uuid *id, bool replica)
 {
-    if (!core_is_primary(c) || c->latest.format < LS_FORMAT_REPLICAS) {
+    if (!core_is_primary(c)) {
         return;
     }
     if (c->role == LS_ROLE_LEADER) {

@@ -9,10 +9,8 @@ bool core_roles_is_own_replica(const struct ls_core *c);
 /* The node is a replica, present or missing, whose vote no pending entry needs. */
 bool core_roles_is_replica(const struct ls_core *c, const struct ls_uuid *id);
 
-/* Puts this node's proposal into its JOIN. False: the peer would overlook it, and gets no JOIN. */
-bool core_roles_propose(struct ls_core *c, const struct peer *p, struct ls_member *me);
-/* Leader: refuses a replica below LS_FORMAT_REPLICAS. */
-bool core_roles_refuses(struct ls_core *c, struct peer *p);
+/* Returns this node as its JOIN to the peer describes it, with the role that it proposes. */
+struct ls_member core_roles_propose(const struct ls_core *c, const struct peer *p);
 /* Leader: replaces the proposal in a joiner's member by the role that it gets. */
 void core_roles_admit(const struct ls_core *c, struct ls_member *m);
 /* Logs it if the role with which this node is admitted is not that of its option. */

@@ -263,9 +263,6 @@ void core_site_end_step(struct ls_core *c)
 
 void core_site_begin_epoch(struct ls_core *c, struct ls_config *first, int64_t seqno)
 {
-    if (first->format < LS_FORMAT_REPLICAS) {
-        return;
-    }
     if (c->latest.count > 0 && ls_uuid_equal(&c->latest.group, &first->group)) {
         memcpy(first->epoch_id.b, c->latest.epoch_id.b, LS_EPOCH_FAMILY_BYTES);
         memcpy(first->primary_site, c->latest.primary_site, sizeof(first->primary_site));

@@ -83,13 +83,14 @@ static bool is_in_epoch(const struct ls_start_peer *p, const struct ls_uuid *gro
 }
 
 /* A list keeps the IP addresses of removed nodes, which other clusters get. An entry that an
- * operator has edited since the last admission, or a host name, shows an intention. */
+ * operator has edited since the last admission, or a host name, shows an intention. An outdated
+ * configuration may not list the missing nodes. */
 static bool is_leftover(const struct ls_start_peers *s, const struct ls_config *config,
                         const struct ls_start_peer *p)
 {
     bool expected = false;
 
-    if (!s->unchanged || p->by_name || config->format < LS_FORMAT_EXPECTED ||
+    if (!s->unchanged || p->by_name || ls_config_is_outdated(config) ||
         ls_uuid_equal(&p->group, &config->group)) {
         return false;
     }

@@ -155,9 +155,6 @@ bool ls_trust_can_remove(const struct ls_config *c, const struct ls_node_key *no
 {
     const struct ls_trust *t = &c->trust;
 
-    if (c->format < LS_FORMAT_TRUST) {
-        return false;
-    }
     if (ls_uuid_is_zero(&node->id)) {
         return !ls_key_id_is_zero(&node->key) && !ls_trust_is_in_use(t, &node->key) &&
                !ls_trust_is_revoked(t, &node->key) &&

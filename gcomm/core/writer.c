@@ -62,7 +62,7 @@ static void tell(struct ls_core *c)
     for (uint32_t i = 0; i < c->peer_count; i++) {
         struct peer *p = &c->peers[i];
 
-        if (p->up && p->format >= LS_FORMAT_WRITER &&
+        if (p->up &&
             (due || p->writer.told_us == 0 || c->now_us - p->writer.told_us >= REPEAT_US)) {
             struct ls_msg *m = core_send(c, &p->id, LS_MSG_WRITE_ABILITY);
 
@@ -324,15 +324,8 @@ static void appoint(struct ls_appointment *a, const struct ls_member *m, enum ls
 bool core_writer_appoint(struct ls_core *c, struct ls_config *next)
 {
     struct ls_appointment *a = &next->writer;
-    const struct ls_member *me = ls_config_find(next, &c->me.id), *others[LS_MAX_MEMBERS];
+    const struct ls_member *others[LS_MAX_MEMBERS];
 
-    if (next->format < LS_FORMAT_WRITER) {
-        return false;
-    }
-    if (c->latest.format < LS_FORMAT_WRITER && me != NULL && c->writer.own.known) {
-        appoint(a, me, LS_MOVE_RAISED);
-        return true;
-    }
     watch_moves(c); /* the last move may have been committed since the tick */
     struct ls_writer_facts f = {
         .has_writer = !ls_uuid_is_zero(&a->id),

@@ -105,7 +105,7 @@ static void send_to_voters(struct ls_core *c, enum ls_promise_kind kind)
     for (uint32_t i = 0; i < c->peer_count; i++) {
         const struct peer *p = &c->peers[i];
 
-        if (p->up && p->format >= LS_FORMAT_WRITER && core_quorum_votes(c, &p->id)) {
+        if (p->up && core_quorum_votes(c, &p->id)) {
             send_to(c, p, kind, c->now_us);
         }
     }
@@ -138,32 +138,12 @@ static void release(struct ls_core *c)
     send_to_voters(c, LS_PROMISE_RELEASE);
 }
 
-static int64_t until_as_leader_us(const struct ls_core *c)
-{
-    return c->role == LS_ROLE_LEADER && c->now_us - c->leader.since_us >= LS_CORE_HOLD_US
-               ? c->lease.sure_until_us
-               : 0;
-}
-
-/* Below LS_FORMAT_WRITER the leader is the writer, by its lease of rule 7 (leader placement). The
- * voters treat that as a promise, so that the leader stays the writer without a gap when the format
- * is raised. */
-static void follow_leader(struct ls_core *c)
-{
-    if (!ls_uuid_is_zero(&c->leader_id)) {
-        promise(c, &c->leader_id);
-    }
-    c->writer_lease.until_us = until_as_leader_us(c);
-}
-
 void core_writer_lease_tick(struct ls_core *c)
 {
     struct writer_lease *l = &c->writer_lease;
     bool eager = c->now_us > l->until_us && c->now_us - l->wanted_us < EAGER_US;
 
-    if (c->committed.format < LS_FORMAT_WRITER) {
-        follow_leader(c);
-    } else if (!wants_lease(c)) {
+    if (!wants_lease(c)) {
         if (l->wanted_us != 0 || l->until_us != 0) {
             release(c);
         }
@@ -247,11 +227,6 @@ int64_t core_writer_lease_until_us(const struct ls_core *c)
 {
     if (!core_is_primary(c) || c->role == LS_ROLE_LEFT) {
         return 0;
-    }
-    if (c->committed.format < LS_FORMAT_WRITER) {
-        return c->latest.format < LS_FORMAT_WRITER || is_named(c, &c->latest)
-                   ? until_as_leader_us(c)
-                   : 0;
     }
     return wants_lease(c) && is_named(c, &c->committed) ? c->writer_lease.until_us : 0;
 }

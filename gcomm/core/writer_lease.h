@@ -14,7 +14,7 @@
  * the first step of this process. */
 void core_writer_lease_start(struct ls_core *c);
 /* Asks the voters for promises while this node is the appointed writer, and releases them
- * afterwards. Below LS_FORMAT_WRITER it follows the leader instead. */
+ * afterwards. */
 void core_writer_lease_tick(struct ls_core *c);
 /* Handles a peer's request for a promise, its release of one, or its grant. */
 void core_writer_lease_on_message(struct ls_core *c, struct peer *p, const struct ls_msg *m);

@@ -4,7 +4,6 @@
 #include "gcomm/core/batch_rule.h"
 #include "gcomm/engine/submit.h"
 
-#define SIGNALS_VERSION 9 /* the first wire version with LS_SIGNAL_PERIOD and LS_SIGNAL_URGENT */
 #define TOLD_US (3 * LS_BATCH_WINDOW_US) /* the leader repeats its period in each window */
 #define TIMER_STEP_US 1000
 
@@ -46,14 +45,6 @@ bool engine_batching_note(struct ls_engine *e, const struct ls_submission *s, bo
 
 /* ---- the period ---- */
 
-static void signal_peer(struct ls_engine *e, const struct ls_uuid *to, enum ls_signal signal,
-                        uint64_t value)
-{
-    if (ls_net_peer_version(e->net, to) >= SIGNALS_VERSION) {
-        ls_net_queue_signal(e->net, to, signal, value);
-    }
-}
-
 static void tell_period(struct ls_engine *e, int64_t period_us)
 {
     struct batching *b = &e->batching;
@@ -64,7 +55,7 @@ static void tell_period(struct ls_engine *e, int64_t period_us)
     b->told_us = period_us;
     b->tell_us = e->now_us + LS_BATCH_WINDOW_US;
     for (size_t i = 0; i < e->peer_count; i++) {
-        signal_peer(e, &e->peers[i].id, LS_SIGNAL_PERIOD, (uint64_t)period_us);
+        ls_net_queue_signal(e->net, &e->peers[i].id, LS_SIGNAL_PERIOD, (uint64_t)period_us);
     }
 }
 
@@ -230,6 +221,6 @@ void engine_batching_end_turn(struct ls_engine *e)
     if (e->batching.owes_urgent) {
         e->batching.owes_urgent = false;
         ls_core_get_status(e->core, &st);
-        signal_peer(e, &st.leader, LS_SIGNAL_URGENT, 0);
+        ls_net_queue_signal(e->net, &st.leader, LS_SIGNAL_URGENT, 0);
     }
 }

@@ -532,7 +532,7 @@ struct ls_member_report {
     bool proxy_known, proxy_checked; /* see ls_core_is_proxy_checked() */
     int64_t heard_us;                /* when it last sent anything; 0: never */
     int64_t round_trip_us;           /* -1: unknown */
-    int64_t reported_us;             /* when `report` came; 0: never, as from release 0.1.0 */
+    int64_t reported_us;             /* when `report` came; 0: never */
     int64_t lag;                     /* write-sets that it had not applied then; -1: unknown */
     struct ls_report report;
 };

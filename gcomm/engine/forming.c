@@ -94,7 +94,6 @@ static void send_statement(struct ls_engine *e, uint64_t statement)
         struct engine_peer *p = &e->peers[i];
 
         if (p->up && p->statement_sent != statement &&
-            ls_net_peer_version(e->net, &p->id) >= LS_FORMING_WIRE_VERSION &&
             ls_net_send_signal(e->net, &p->id, LS_SIGNAL_EMPTY, statement) == LS_OK) {
             p->statement_sent = statement;
         }

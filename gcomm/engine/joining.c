@@ -19,7 +19,6 @@
 #define OWN_DIAL_US 3000000         /* behind NAT, its own address may lead nowhere */
 #define UPDATE_US 200000
 #define TELL_US 1000000
-#define EXPECTS_VERSION 5 /* the first wire version with LS_SIGNAL_EXPECTS */
 
 static const struct ls_config *current_config(const struct ls_engine *e)
 {
@@ -384,8 +383,7 @@ static void tell_missing(struct ls_engine *e)
         const struct ls_uuid *to = &known.members[i].id;
 
         for (uint32_t k = 0; k < known.missing_count; k++) {
-            if (known.missing[k].addr[0] != '\0' &&
-                ls_net_peer_version(e->net, to) >= EXPECTS_VERSION) {
+            if (known.missing[k].addr[0] != '\0') {
                 (void)ls_net_send_signal(e->net, to, LS_SIGNAL_EXPECTS,
                                          ls_start_address_hash(known.missing[k].addr));
             }

@@ -149,25 +149,20 @@ void engine_config_changed(struct ls_engine *e)
     engine_restart_config_changed(e);
     engine_trust_config_changed(e);
     engine_reports_changed(e);
-    uint16_t raised_to = c->format > LS_RECORD_FORMAT_LOWEST ? c->format : 0;
-    bool lowered = raised_to < e->identity.raised_to;
-    if (lowered && !engine_retention_link_names(e, raised_to)) {
-        return;
-    }
-    if (raised_to != e->identity.raised_to || !ls_uuid_equal(&c->group, &e->identity.group) ||
+    bool lowered = c->format < e->identity.raised_to;
+    if (c->format != e->identity.raised_to || !ls_uuid_equal(&c->group, &e->identity.group) ||
         c->epoch != e->identity.epoch || !ls_uuid_equal(&c->epoch_id, &e->identity.epoch_id)) {
         ls_mutex_lock(&e->identity_mutex);
-        e->identity.raised_to = raised_to;
+        e->identity.raised_to = c->format;
         e->identity.group = c->group;
         e->identity.epoch = c->epoch;
         e->identity.epoch_id = c->epoch_id;
         ls_mutex_unlock(&e->identity_mutex);
-        /* An older release refuses the file if either of its slots is raised. */
+        /* The previous release refuses the file if either of its slots is raised. */
         if (engine_recovery_write_identity(e) && lowered) {
             engine_recovery_write_identity(e);
         }
     }
-    engine_retention_link_names(e, raised_to);
     engine_flow_update(e);
 }
 

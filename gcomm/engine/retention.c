@@ -64,21 +64,9 @@ enum ls_rc engine_retention_options(const struct ls_engine *e, struct ls_log_opt
         !e->opt.no_data && (e->opt.retention.by_disk || e->opt.log_bytes > RECENT_BYTES);
     opt->max_bytes = recent_bytes(e, total_bytes);
     opt->position = ls_uuid_is_zero(&e->position.uuid) ? LS_SEQNO_UNDEFINED : e->position.seqno;
-    opt->old_names = true; /* until engine_retention_link_names() */
     opt->key_file = e->opt.key_file;
     opt->decrypt_only = e->opt.decrypt_only;
     return check_key_file(e, opt->key_file, err);
-}
-
-bool engine_retention_link_names(struct ls_engine *e, uint16_t format)
-{
-    struct ls_error err = {0};
-
-    if (ls_log_set_old_names(e->log, format < LS_NAMES_FORMAT, &err) != LS_OK) {
-        engine_fail(e, "the write-set log cannot be written", &err);
-        return false;
-    }
-    return true;
 }
 
 enum ls_rc ls_engine_set_keys(struct ls_engine *e, const char *key_file, bool decrypt_only,

@@ -14,9 +14,4 @@ void engine_retention_tick(struct ls_engine *e);
 uint64_t engine_retention_share(uint64_t log_bytes, uint64_t free_bytes, uint64_t total_bytes,
                                 unsigned percent);
 
-/* Gives the segments the names that an older release needs at this cluster format, or removes
- * them. They must exist whenever the identity file lets such a release start. False: the
- * replication engine has failed. */
-bool engine_retention_link_names(struct ls_engine *e, uint16_t format);
-
 #endif

@@ -62,11 +62,6 @@ static void publish_format_obstacle(struct ls_engine *e, struct ls_engine_stats 
                                     : NULL;
 
     out->format_possible = m == NULL ? LS_RECORD_FORMAT : out->format;
-    for (uint16_t f = out->format_possible + 1, has; f < LS_RECORD_FORMAT; f++) {
-        if (ls_core_format_obstacle(e->core, f, &has) == NULL) {
-            out->format_possible = f;
-        }
-    }
     if (m == NULL) {
         out->format_obstacle[0] = '\0';
     } else if (supports == 0) {

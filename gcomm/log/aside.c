@@ -30,8 +30,7 @@ static enum ls_rc act(const char *dir, const char *stem, enum action action, str
         return ls_file_unlink(held, err);
     }
     if (action == RESTORE) {
-        rc = ls_names_link(usual, err);
-        return rc == LS_OK ? ls_file_rename(held, usual, err) : rc;
+        return ls_file_rename(held, usual, err);
     }
     rc = ls_file_rename(usual, held, err);
     if (rc == LS_OK) {

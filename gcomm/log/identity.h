@@ -25,7 +25,7 @@ struct ls_identity {
     int64_t ahead_seqno;    /* the same: a power cut left the database here, ahead of the log */
     struct ls_ahead ahead;  /* of that database, until the node is admitted */
     bool commits_early;     /* the database may have entries that are not committed */
-    uint16_t raised_to;     /* the cluster format if that is 3 or more; else 0 */
+    uint16_t raised_to;     /* the cluster format; 0: none yet, or format 2 */
     /* where it was last admitted: distinguishes a copy from the original */
     struct ls_start_home home;
     struct ls_start_met met;

@@ -461,7 +461,7 @@ static enum ls_rc settle_names(struct ls_log *log, const struct ls_log_options *
         opt->read_only ? ls_names_are_old(log->dir, &old, err) : ls_names_migrate(log->dir, err);
 
     log->suffix = old ? LS_LOG_OLD_SUFFIX : LS_LOG_SUFFIX;
-    return rc == LS_OK && !opt->read_only ? ls_log_set_old_names(log, opt->old_names, err) : rc;
+    return rc;
 }
 
 enum ls_rc ls_log_open(const struct ls_log_options *opt, struct ls_log **out, bool *damaged,

@@ -57,7 +57,6 @@ struct ls_log_options {
     int64_t position; /* ones are the archive. Negative: not known */
     bool read_only;   /* change no file, and refuse every write. LS_E_NOTFOUND: there is no log */
     const char *key_file; /* keys.h; NULL or "": none. A missing or wrong key is LS_E_INVAL */
-    bool old_names;       /* see ls_log_set_old_names() */
     bool decrypt_only;    /* new segments are in clear although there are keys */
 };
 
@@ -173,9 +172,6 @@ void ls_log_describe_keys(struct ls_log *log, char *out, size_t size);
  * quarter full, or `now`: the rest takes what arrives until the caller has reacted. LS_E_NOSPC: the
  * log cannot go on behind the present segment; nothing has failed yet. */
 enum ls_rc ls_log_reserve_next(struct ls_log *log, bool now, struct ls_error *err);
-/* [W] Sets whether the segments also have the names by which an older release finds them
- * (names.h). */
-enum ls_rc ls_log_set_old_names(struct ls_log *log, bool wanted, struct ls_error *err);
 /* [W] Changes max_bytes, as for a new gcache.size, and with it the default size of a segment. */
 void ls_log_set_max_bytes(struct ls_log *log, uint64_t max_bytes);
 

@@ -69,7 +69,6 @@ struct ls_log {
     struct ls_log_plain *plain; /* decrypted payloads that ls_log_get() gave out without a pin */
     uint8_t nonce[LS_CIPHER_NONCE_BYTES]; /* the last one used */
     int64_t rotate_us;                    /* no step of a rotation before this time */
-    bool old_names;                       /* segments have their links (names.h) */
     size_t watched;                       /* archived segments that ls_log_watch() has checked */
     bool have_spare;
     _Atomic uint64_t spare_bytes; /* also shown in the statistics */

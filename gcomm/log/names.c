@@ -287,10 +287,20 @@ static enum ls_rc make_old_name_a_link(const struct file *f, struct survey *s, s
     return ls_names_link(path, err);
 }
 
+/* Only now may a segment lose its old name: while one of them is a file, they are the whole log. */
+static enum ls_rc drop_link(const struct file *f, struct survey *s, struct ls_error *err)
+{
+    if (f->kind != KIND_SEGMENT || !ends_in(f, LS_LOG_OLD_SUFFIX)) {
+        return LS_OK;
+    }
+    s->changed = true;
+    return ls_file_unlink(f->path, err);
+}
+
 enum ls_rc ls_names_migrate(const char *dir, struct ls_error *err)
 {
     static const visit_fn steps[] = {follow_rename, clear_orphan, add_new_name,
-                                     make_old_name_a_link};
+                                     make_old_name_a_link, drop_link};
     struct survey s;
     enum ls_rc rc = survey_dir(dir, &s, err);
 
@@ -342,27 +352,4 @@ enum ls_rc ls_names_remove(const char *path, struct ls_error *err)
 {
     ls_names_unlink(path);
     return ls_file_unlink(path, err);
-}
-
-static enum ls_rc link_segment(const struct file *f, struct survey *s, struct ls_error *err)
-{
-    s->changed = true;
-    return f->kind == KIND_SEGMENT && ends_in(f, LS_LOG_SUFFIX) ? ls_names_link(f->path, err)
-                                                                : LS_OK;
-}
-
-static enum ls_rc unlink_segment(const struct file *f, struct survey *s, struct ls_error *err)
-{
-    if (f->kind != KIND_SEGMENT || !ends_in(f, LS_LOG_OLD_SUFFIX)) {
-        return LS_OK;
-    }
-    s->changed = true;
-    return ls_file_unlink(f->path, err);
-}
-
-enum ls_rc ls_names_link_segments(const char *dir, bool wanted, struct ls_error *err)
-{
-    struct survey s = {0};
-
-    return walk(dir, wanted ? link_segment : unlink_segment, &s, err);
 }

@@ -2,9 +2,9 @@
  *
  * They end in ".sst": the stock SST scripts neither wipe nor copy such files, and no rule for
  * rotating or deleting logs matches them. Releases up to 0a71a58 know the same files by their *old
- * names*, which end in ".log". For those releases an old name is a symbolic link to the file, which
- * logrotate skips. The identity file always has its link, so that an older release locks the same
- * file and sees the cluster format. Segments have theirs while that format allows a downgrade. */
+ * names*, which end in ".log". Releases up to 0.7.0 kept these as symbolic links while the cluster
+ * format was below 4. Only the identity file still has its link, so that no release starts on a log
+ * that it cannot read. */
 #ifndef LS_LOG_NAMES_H
 #define LS_LOG_NAMES_H
 
@@ -23,9 +23,6 @@
 #define LS_IDENTITY_NAME LS_IDENTITY_STEM LS_LOG_SUFFIX
 #define LS_IDENTITY_OLD_NAME LS_IDENTITY_STEM LS_LOG_OLD_SUFFIX
 
-/* From this cluster format on, no release that needs the old names can use the log. */
-#define LS_NAMES_FORMAT 4
-
 /* True for the name of a segment with this ending; number may be NULL. */
 bool ls_names_is_segment(const char *name, const char *suffix, uint64_t *number);
 /* True for every name that the log or the identity file has in any release. */
@@ -37,7 +34,7 @@ enum ls_rc ls_names_are_old(const char *dir, bool *old, struct ls_error *err);
 /* The name of the identity file that counts in dir, whether or not it exists. */
 enum ls_rc ls_names_find_identity(const char *dir, const char **name, struct ls_error *err);
 /* Gives the files of an older release their names. The caller holds the lock of the identity file.
- * After a crash at any point, both releases find the whole log. */
+ * After a crash at any point, the next call finds the whole log. */
 enum ls_rc ls_names_migrate(const char *dir, struct ls_error *err);
 
 /* The file at path has its old name. */
@@ -46,8 +43,6 @@ bool ls_names_is_linked(const char *path);
 enum ls_rc ls_names_link(const char *path, struct ls_error *err);
 /* Removes that name. */
 void ls_names_unlink(const char *path);
-/* Creates or removes the old names of all segments, durably. */
-enum ls_rc ls_names_link_segments(const char *dir, bool wanted, struct ls_error *err);
 /* Removes a file together with its old name. */
 enum ls_rc ls_names_remove(const char *path, struct ls_error *err);
 

@@ -62,9 +62,6 @@ static void remove_oldest(struct ls_log *log)
     char *path = ls_log_segment_path(log, oldest.number);
     struct ls_error err = {.text = "no memory for a path"};
 
-    if (path != NULL && log->old_names) {
-        ls_names_unlink(path);
-    }
     if (path != NULL && spare != NULL && !ls_file_lacks_reservation(path) &&
         ls_file_rename(path, spare, NULL) == LS_OK) {
         log->have_spare = true;

@@ -225,12 +225,7 @@ static enum ls_rc finish_file(struct ls_log *log, int fd, char *from, uint64_t b
         rc = ls_file_rename(from, path, err);
     }
     if (rc == LS_OK) {
-        rc = log->old_names ? ls_names_link(path, err) : LS_OK;
-        if (rc == LS_OK) {
-            rc = ls_segment_open(fd, path, h, bytes, out, err);
-        } else {
-            ls_file_close(fd);
-        }
+        rc = ls_segment_open(fd, path, h, bytes, out, err);
         if (rc != LS_OK) {
             (void)ls_names_remove(path, NULL); /* the segment before it may go on */
         }
@@ -399,15 +394,6 @@ void ls_log_set_max_bytes(struct ls_log *log, uint64_t max_bytes)
         log->segment_bytes = ls_log_default_segment_bytes(max_bytes);
     }
     ls_mutex_unlock(&log->lock);
-}
-
-enum ls_rc ls_log_set_old_names(struct ls_log *log, bool wanted, struct ls_error *err)
-{
-    if (wanted == log->old_names) {
-        return LS_OK;
-    }
-    log->old_names = wanted;
-    return ls_names_link_segments(log->dir, wanted, err);
 }
 
 void ls_log_move_all(const char *from, const char *to)

@@ -74,19 +74,6 @@ static void watch_archive(struct ls_log *log)
     }
 }
 
-static enum ls_rc watch_links(struct ls_log *log, struct ls_error *err)
-{
-    for (size_t i = 0; log->old_names && i < log->segment_count; i++) {
-        if (!ls_names_is_linked(log->segments[i]->path)) {
-            ls_warn("write-set log: links in %s that an older release needs were removed, and are "
-                    "created again. " ADVICE,
-                    log->dir);
-            return ls_names_link_segments(log->dir, true, err);
-        }
-    }
-    return LS_OK;
-}
-
 enum ls_rc ls_log_watch(struct ls_log *log, struct ls_error *err)
 {
     for (size_t i = 0; i < log->segment_count; i++) {
@@ -105,5 +92,5 @@ enum ls_rc ls_log_watch(struct ls_log *log, struct ls_error *err)
         }
     }
     watch_archive(log);
-    return watch_links(log, err);
+    return LS_OK;
 }

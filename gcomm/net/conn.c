@@ -217,8 +217,7 @@ static void handle_frame(struct conn *c, const struct ls_frame *f, const uint8_t
         ls_handshake_gossip(c, body, (size_t)f->body_size);
     } else if ((!bulk || !c->dialled) && f->type == LS_FRAME_CHUNK && f->version == c->version) {
         ls_bulk_chunk(c, f, body);
-    } else if (f->type == LS_FRAME_COMPRESS && c->version >= LS_COMPRESS_WIRE_VERSION &&
-               c->zin == NULL && f->payload_size == 0) {
+    } else if (f->type == LS_FRAME_COMPRESS && c->zin == NULL && f->payload_size == 0) {
         if (!ls_stream_decompress(c)) {
             ls_conn_close(c, "out of memory for the receive buffer");
         }

@@ -62,12 +62,12 @@ enum ls_signal {
     LS_SIGNAL_FLOW = LS_FRAME_FLOW, /* enum ls_flow */
     LS_SIGNAL_WANT_APPLIED = LS_FRAME_WANT_APPLIED,
     LS_SIGNAL_APPLIED = LS_FRAME_APPLIED,
-    LS_SIGNAL_EMPTY = LS_FRAME_EMPTY,             /* from version 4 on */
-    LS_SIGNAL_EXPECTS = LS_FRAME_EXPECTS,         /* from version 5 on */
-    LS_SIGNAL_ASK_ORDERED = LS_FRAME_ASK_ORDERED, /* these three from version 5 on */
+    LS_SIGNAL_EMPTY = LS_FRAME_EMPTY,
+    LS_SIGNAL_EXPECTS = LS_FRAME_EXPECTS,
+    LS_SIGNAL_ASK_ORDERED = LS_FRAME_ASK_ORDERED,
     LS_SIGNAL_ORDERED = LS_FRAME_ORDERED,
     LS_SIGNAL_ORDERED_BY = LS_FRAME_ORDERED_BY,
-    LS_SIGNAL_PERIOD = LS_FRAME_PERIOD, /* these two from version 9 on */
+    LS_SIGNAL_PERIOD = LS_FRAME_PERIOD,
     LS_SIGNAL_URGENT = LS_FRAME_URGENT,
 };
 
@@ -76,7 +76,7 @@ enum ls_flow {
     LS_FLOW_GO = 0, /* no flow control */
     LS_FLOW_SLOW,   /* its receive queue is too long */
     LS_FLOW_DISK,   /* the disk of its write-set log is nearly full */
-    LS_FLOW_BIG,    /* it has a backlog, and only big write-sets must wait; unknown to 0.4.0 */
+    LS_FLOW_BIG,    /* it has a backlog, and only big write-sets must wait */
 };
 
 struct ls_net_callbacks {
@@ -205,7 +205,7 @@ bool ls_net_has_resent(struct ls_net *net, const struct ls_uuid *to);
  * reached. Call it at each tick while the answer matters: the time counts from the first call, and
  * an idle connection gets a PING. */
 bool ls_net_reaches(struct ls_net *net, const struct ls_uuid *to, int64_t limit_us);
-/* Starts a measurement of the round trip, and sends the report if the peer's version has those. */
+/* Starts a measurement of the round trip, and sends the report. */
 void ls_net_send_report(struct ls_net *net, const struct ls_uuid *to, const struct ls_report *r);
 struct ls_net_link {
     uint64_t received_bytes; /* on the main connection */

@@ -1,6 +1,6 @@
 /* Exchanges reports with a peer, and measures the round trip to it.
  *
- * The round trip is timed with a PING, which every release answers. The kernel's estimate is no
+ * The round trip is timed with a PING. The kernel's estimate is no
  * use on a quiet connection, because it includes delayed acknowledgements. */
 #include "gcomm/net/internal.h"
 
@@ -16,9 +16,7 @@ void ls_net_send_report(struct ls_net *net, const struct ls_uuid *to, const stru
     }
     /* Even and not 0, unlike the values of the other PINGs. */
     ls_conn_signal(p->main, LS_FRAME_PING, (uint64_t)ls_clock_us() * 2);
-    if (p->main->version >= LS_REPORT_WIRE_VERSION) {
-        ls_conn_send(p->main, frame, ls_report_encode(r, frame));
-    }
+    ls_conn_send(p->main, frame, ls_report_encode(r, frame));
 }
 
 void ls_report_pong(struct conn *c, uint64_t value)
@@ -34,8 +32,7 @@ bool ls_report_frame(struct conn *c, const struct ls_frame *f, const uint8_t *bo
 {
     struct ls_report r;
 
-    if (c->version < LS_REPORT_WIRE_VERSION || f->payload_size != 0 ||
-        !ls_report_decode(body, f->body_size, &r)) {
+    if (f->payload_size != 0 || !ls_report_decode(body, f->body_size, &r)) {
         return false;
     }
     if (c->net->cb.report != NULL) {

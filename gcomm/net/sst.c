@@ -17,8 +17,10 @@ bool ls_net_sst_peer(struct ls_net *net, const struct ls_uuid *peer, struct ls_n
 
 void ls_net_sst_report(struct ls_net *net, const struct ls_uuid *peer, uint64_t bytes)
 {
-    if (ls_net_peer_version(net, peer) >= LS_NET_SST_VERSION) {
-        ls_conn_signal(ls_peer_find(net, peer)->main, LS_FRAME_SST_BYTES, bytes);
+    const struct peer *p = ls_peer_find(net, peer);
+
+    if (p != NULL && p->main != NULL) {
+        ls_conn_signal(p->main, LS_FRAME_SST_BYTES, bytes);
     }
 }
 
@@ -48,7 +50,7 @@ enum ls_rc ls_sst_check(struct conn *c, const struct ls_hello *h, struct ls_erro
     if (c->dialled) {
         return LS_OK; /* the joiner has answered, so it is the process that requested the SST */
     }
-    if (net->sst.expects == NULL || c->version < LS_NET_SST_VERSION) {
+    if (net->sst.expects == NULL) {
         return ls_error_set(err, LS_E_INVAL, "it receives no SST on its replication port");
     }
     if (h->sst_incarnation != net->incarnation) {

@@ -2,7 +2,7 @@
  * its own for sst.transport=group. The donor dials that one. It passes the allow list, TLS and the
  * handshake like any other, and then leaves this loop for the SST's thread.
  *
- * As in net.h, everything runs on the loop thread. It needs wire version 3 or later. */
+ * As in net.h, everything runs on the loop thread. */
 #ifndef LS_NET_SST_H
 #define LS_NET_SST_H
 

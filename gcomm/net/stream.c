@@ -47,7 +47,7 @@ void ls_stream_free(struct conn *c)
 
 void ls_stream_start(struct conn *c)
 {
-    if (!c->other_site || !c->net->compress || c->version < LS_COMPRESS_WIRE_VERSION) {
+    if (!c->other_site || !c->net->compress) {
         return;
     }
     struct compressed_out *z = calloc(1, sizeof(*z));

@@ -1,4 +1,4 @@
-/* The compressed form of a connection's bytes (rule 51, wire version 5).
+/* The compressed form of a connection's bytes (rule 51).
  *
  * After a COMPRESS frame, all bytes in that direction are one zstd frame (RFC 8878) that never
  * ends. Its content is the frames of frame.h, and its window is at most 256 KiB. Small messages
@@ -13,7 +13,6 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#define LS_COMPRESS_WIRE_VERSION 5
 /* A block is decoded once all of it has arrived. This keeps that wait short on a slow link. */
 #define LS_COMPRESS_BLOCK ((size_t)16 << 10)
 #define LS_COMPRESS_BOUND (LS_COMPRESS_BLOCK + 512)

@@ -22,7 +22,7 @@
 #include <stdint.h>
 
 /* What this build speaks; docs/internals/formats.md says how to change it. */
-#define LS_WIRE_VERSION_MIN 2
+#define LS_WIRE_VERSION_MIN 9
 #define LS_WIRE_VERSION_MAX 10
 #define LS_FRAME_VERSION 1 /* of greetings, refusals and signals, for ever */
 

@@ -18,7 +18,7 @@
 enum ls_hello_purpose {
     LS_HELLO_MAIN = 1,
     LS_HELLO_BULK = 2,
-    LS_HELLO_SST = 3, /* from version 3 on, see gcomm/net/sst.h */
+    LS_HELLO_SST = 3, /* see gcomm/net/sst.h */
 };
 
 struct ls_hello {

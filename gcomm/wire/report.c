@@ -120,37 +120,16 @@ size_t ls_report_encode(const struct ls_report *r, uint8_t out[LS_REPORT_FRAME_M
                       (r->split_writes ? SPLIT_WRITES : 0));
     ls_put_str(&w, r->version);
     ls_put_i64(&w, r->calm_at);
-    bool with_hooks = r->hooks != LS_HOOKS_UNKNOWN || r->patches != LS_PATCHING_UNKNOWN;
-    bool with_connections = r->has_connections || with_hooks;
-    bool with_disks = r->disks.count > 0 || with_connections;
-    bool with_statement = !ls_uuid_is_zero(&r->restart.id) || with_disks;
-    bool with_lag = r->has_lag || with_statement;
-    if (r->transfer.phase != 0 || r->job_size > 0 || with_lag) {
-        put_transfer(&w, &r->transfer);
-    }
-    if (r->job_size > 0 || with_lag) {
-        ls_put_u16(&w, (uint16_t)r->job_size);
-        ls_put_bytes(&w, r->job, r->job_size);
-    }
-    if (with_lag) {
-        ls_put_i64(&w, r->has_lag ? r->lag_us : -1);
-    }
-    if (with_statement) {
-        put_statement(&w, &r->restart);
-    }
-    if (with_disks) {
-        put_disks(&w, &r->disks);
-    }
-    if (with_connections) {
-        ls_put_u32(&w, r->has_connections ? r->connections : NO_COUNT);
-    }
-    if (with_hooks) {
-        ls_put_u8(&w, r->hooks);
-    }
-    if (r->patches != LS_PATCHING_UNKNOWN) {
-        ls_put_u8(&w, r->patches);
-        ls_put_u32(&w, r->abilities);
-    }
+    put_transfer(&w, &r->transfer);
+    ls_put_u16(&w, (uint16_t)r->job_size);
+    ls_put_bytes(&w, r->job, r->job_size);
+    ls_put_i64(&w, r->has_lag ? r->lag_us : -1);
+    put_statement(&w, &r->restart);
+    put_disks(&w, &r->disks);
+    ls_put_u32(&w, r->has_connections ? r->connections : NO_COUNT);
+    ls_put_u8(&w, r->hooks);
+    ls_put_u8(&w, r->patches);
+    ls_put_u32(&w, r->abilities);
     LS_ASSERT(!w.failed);
     size_t size = (size_t)(w.pos - out);
     ls_frame_seal(out, LS_FRAME_VERSION, LS_FRAME_REPORT, (uint32_t)(size - LS_FRAME_HEADER_SIZE),
@@ -173,7 +152,7 @@ bool ls_report_decode(const uint8_t *body, size_t size, struct ls_report *out)
     out->no_replica = (flags & NO_REPLICA) != 0;
     out->split_writes = (flags & SPLIT_WRITES) != 0;
     ls_get_str(&r, out->version, sizeof(out->version));
-    out->calm_at = ls_reader_left(&r) >= sizeof(int64_t) ? ls_get_i64(&r) : 0;
+    out->calm_at = ls_get_i64(&r);
     struct ls_reader later = r;
     out->transfer = get_transfer(&later);
     out->transfer.sst_faster = (flags & SST_FASTER) != 0;

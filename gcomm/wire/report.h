@@ -1,54 +1,35 @@
-/* The REPORT frame (wire version 3): what a node sends its peers about itself once a second. Except
- * for the seqno after the version and the statement, it is only shown to operators and their tools.
+/* The REPORT frame: what a node sends its peers about itself once a second. Except for the seqno
+ * after the version, the statement and the abilities, it is only shown to operators and their
+ * tools.
  *
- *   offset size
- *        0    8  seqno that the node has applied; -1: none
- *        8    4  mean time of a sync of its write-set log, in microseconds; 0: unknown
- *       12    2  its SQL port; 0: unknown
- *       14    2  its health port; 0: unknown
- *       16    2  the newest cluster format that it supports
- *       18    1  1 if it is drained; at cluster format 5, plus 2 if it runs no replica,
- *                plus 4 if an SST would be much faster than its IST, and plus 8 if a proxy's
- *                clients commit on it beside the writer (unknown to 0.6.0)
- *       19       its version, a string
- *             8  from wire version 4: a seqno at which no schema change was open, by rule 39
- *                (schema changes on each node); 0: none
+ *   size
+ *      8  seqno that the node has applied; -1: none
+ *      4  mean time of a sync of its write-set log, in microseconds; 0: unknown
+ *      2  its SQL port; 0: unknown
+ *      2  its health port; 0: unknown
+ *      2  the newest cluster format that it supports
+ *      1  1 if it is drained, plus 2 if it runs no replica, plus 4 if an SST would be much faster
+ *         than its IST, plus 8 if a proxy's clients commit on it beside the writer
+ *         its version, a string
+ *      8  a seqno at which no schema change was open (rule 39, schema changes on each node); 0:
+ * none its SST or IST: the phase (1; 0: there is none), 1 if the node sends (1), the amounts done
+ * and in all and the rate a second (8 each), the seconds since it began (4), and the other node's
+ * name the status of a job, a string (plugin/provider/stats/jobs.h); empty: none 8  a replica's
+ * lag, in microseconds; -1: none the fields of struct ls_restart_statement, with one byte for the
+ * count (rule 55, restart after lost logs); all zeros: none the count of its disks (1), and for
+ * each the fields of struct ls_report_disk 4  the number of its client connections; 2^32 - 1:
+ * unknown 1  what its server offers cluster.transparent, enum ls_report_hooks 1  how its server is
+ * patched, enum ls_report_patching 4  what that server can do (plugin/records/abilities.h). It
+ * counts only once the byte for cluster.transparent is known (rule 70, members whose servers
+ * differ)
  *
- * During an SST or IST there follow, unknown to 0a71a58: its phase (1 byte, not 0), 1 if the node
- * sends (1), the amounts done and in all and the rate a second (8 each), the seconds since it began
- * (4), and the other node's name.
- *
- * The status of a job may follow, as a string (plugin/provider/stats/jobs.h). It is unknown to
- * 0.2.0. Without an SST or IST, a transfer with the phase 0 stands before it.
- *
- * A replica's lag may follow, in microseconds (8). The status of a job is then empty if there is
- * none.
- *
- * A statement of rule 55 (restart after lost logs) may follow; it is unknown to 0.3.0. The lag is
- * then -1 if there is none. It has the fields of struct ls_restart_statement in their order, with
- * one byte for the count.
- *
- * The node's disks may follow; they are unknown to 0.4.0. The statement is then all zeros if there
- * is none. After their count (1), each has the fields of struct ls_report_disk in their order.
- *
- * The number of its client connections may follow (4); it is unknown to 0.5.0. The count of disks
- * is then 0 if there are none.
- *
- * What its server offers cluster.transparent may follow that number (1, enum ls_report_hooks). The
- * number is then 2^32 - 1 if it is unknown.
- *
- * How its server is patched may follow (1, enum ls_report_patching), and then what that server can
- * do (4, plugin/records/abilities.h). Both are unknown to 0.6.0. The abilities count only once the
- * byte for cluster.transparent is known (rule 70, members whose servers differ).
- *
- * A later release may append fields; a reader ignores them. */
+ * A reader ignores further fields. Wire version 9 may leave out empty fields at the end. */
 #ifndef LS_WIRE_REPORT_H
 #define LS_WIRE_REPORT_H
 
 #include "gcomm/core/restart.h"
 #include "gcomm/wire/frame.h"
 
-#define LS_REPORT_WIRE_VERSION 3
 #define LS_REPORT_VERSION_SIZE 48
 #define LS_REPORT_JOB_SIZE 2000
 #define LS_REPORT_DISKS 3

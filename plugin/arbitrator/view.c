@@ -89,20 +89,17 @@ static json_t *member_row(const struct ls_arbitrator_view *v, const struct ls_me
     return row;
 }
 
-/* `lock` is held. Below the format that names one, the leader is the writer. */
+/* `lock` is held. */
 static json_t *writer_of(const struct ls_arbitrator_view *v)
 {
-    bool is_named = v->stats.format >= LS_FORMAT_WRITER;
-    const struct ls_member *m =
-        ls_config_find(&v->config, is_named ? &v->stats.writer.id : &v->stats.leader);
+    const struct ls_member *m = ls_config_find(&v->config, &v->stats.writer.id);
     char reason[LS_MOVE_TEXT_SIZE];
 
     if (m == NULL || m->no_data) {
         return json_object();
     }
     return json_pack("{s:o, s:o*}", "writer", text(m->name), "writer_reason",
-                     is_named ? text(ls_move_text(&v->stats.writer, v->stats.moves.cause, reason))
-                              : NULL);
+                     text(ls_move_text(&v->stats.writer, v->stats.moves.cause, reason)));
 }
 
 static json_t *describe(struct ls_arbitrator_view *v)

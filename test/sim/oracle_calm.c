@@ -75,7 +75,7 @@ static bool is_known(const struct ls_config *c, const char *name)
 static void check_expected(struct ls_world *w, const struct ls_config *before,
                            const struct ls_config *after)
 {
-    for (uint32_t i = 0; after->format >= LS_FORMAT_EXPECTED && i < before->count; i++) {
+    for (uint32_t i = 0; i < before->count; i++) {
         const struct ls_member *m = &before->members[i];
 
         if (m->role == LS_MEMBER_VOTER && !m->early_vote && !is_known(after, m->name)) {

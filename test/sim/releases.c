@@ -1,4 +1,5 @@
-/* Old and new processes, their operators, and the oracle that keeps old ones out of format 3. */
+/* Old and new processes, their operators, and the oracle that keeps old ones out of the newest
+ * format. */
 #include "test/sim/releases.h"
 
 #include "test/sim/fault.h"

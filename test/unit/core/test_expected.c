@@ -70,7 +70,7 @@ static void leave(struct ls_member m, enum ls_absence absence)
 
 static int begin(void **state)
 {
-    config = (struct ls_config){.format = LS_FORMAT_EXPECTED, .group.b = {1}};
+    config = (struct ls_config){.format = LS_RECORD_FORMAT, .group.b = {1}};
     return 0;
 }
 
@@ -185,17 +185,13 @@ static void test_guest(void **state)
     assert_int_equal(config.missing[0].absence, LS_ABSENCE_STOPPED);
 }
 
-static void test_other_cluster_and_older_format(void **state)
+static void test_other_cluster(void **state)
 {
-    struct ls_config first = {.format = LS_FORMAT_EXPECTED, .group.b = {2}};
+    struct ls_config first = {.format = LS_RECORD_FORMAT, .group.b = {2}};
 
     join(member("a", "x:1"));
     follow(&first, LS_ABSENCE_OUTAGE);
     assert_int_equal(config.missing_count, 0);
-    config.format = LS_FORMAT_EXPECTED - 1;
-    join(member("a", "x:1"));
-    leave(join(member("b", "y:1")), LS_ABSENCE_FAILED);
-    assert_int_equal(config.missing_count + config.members[0].expected, 0);
 }
 
 static void test_limit(void **state)
@@ -227,7 +223,6 @@ static void test_role_and_site_are_kept(void **state)
 {
     struct ls_member m = member("a", "x:1");
 
-    config.format = LS_FORMAT_REPLICAS;
     strcpy(config.primary_site, LS_SITE_DEFAULT);
     m.role = LS_MEMBER_LEARNER;
     m.state = LS_NODE_SYNCED;
@@ -260,7 +255,7 @@ int main(void)
         cmocka_unit_test_setup(test_reused_address, begin),
         cmocka_unit_test_setup(test_shared_name, begin),
         cmocka_unit_test_setup(test_guest, begin),
-        cmocka_unit_test_setup(test_other_cluster_and_older_format, begin),
+        cmocka_unit_test_setup(test_other_cluster, begin),
         cmocka_unit_test_setup(test_role_and_site_are_kept, begin),
         cmocka_unit_test(test_site_names),
         cmocka_unit_test_setup(test_limit, begin),

@@ -65,19 +65,21 @@ static void ask_to_join(struct leader *l, struct ls_lineage joiner)
     sent.u.join.me = (struct ls_member){.id = {{2}}, .incarnation = 1, .weight = 1};
     sent.u.join.need_state = 1;
     sent.u.join.lineage = joiner;
-    assert_true(ls_wire_message_encode(&sent, NULL, 0, 3, bytes, sizeof(bytes), &payload) > 0);
+    assert_true(ls_wire_message_encode(&sent, NULL, 0, LS_WIRE_VERSION_MAX, bytes, sizeof(bytes),
+                                       &payload) > 0);
     assert_int_equal(ls_frame_open(bytes, &frame, NULL), LS_OK);
     assert_int_equal(ls_wire_message_decode(&decoder, &frame, bytes + LS_FRAME_HEADER_SIZE, NULL,
                                             &received, NULL),
                      LS_OK);
-    step(l, (struct ls_event){.type = LS_EV_PEER_UP,
-                              .u.peer = {.peer = {{2}}, .incarnation = 1, .format = 3}});
+    step(l, (struct ls_event){
+                .type = LS_EV_PEER_UP,
+                .u.peer = {.peer = {{2}}, .incarnation = 1, .format = LS_RECORD_FORMAT}});
     step(l, (struct ls_event){.type = LS_EV_MESSAGE, .u.message = {{{2}}, &received, false}});
     ls_wire_decoder_free(&decoder);
 }
 
 /* The result for the joiner; a proven one must get the log from the bootstrap on. */
-static int answer(struct ls_lineage first, struct ls_lineage joiner, uint16_t format)
+static int answer(struct ls_lineage first, struct ls_lineage joiner)
 {
     struct leader l = {0};
 
@@ -90,10 +92,8 @@ static int answer(struct ls_lineage first, struct ls_lineage joiner, uint16_t fo
     ls_core_params_default(&start.params);
     l.core = ls_core_create(&start, NULL);
     assert_non_null(l.core);
-    step(&l,
-         (struct ls_event){
-             .type = LS_EV_BOOTSTRAP,
-             .u.bootstrap = {.group = cluster, .seqno = first.position.seqno, .format = format}});
+    step(&l, (struct ls_event){.type = LS_EV_BOOTSTRAP,
+                               .u.bootstrap = {.group = cluster, .seqno = first.position.seqno}});
     step(&l, (struct ls_event){.type = LS_EV_APPLIED, .u.seqno = first.position.seqno + 1});
     step(&l, (struct ls_event){.type = LS_EV_TICK}); /* the commit cut passes the bootstrap */
     ask_to_join(&l, joiner);
@@ -111,30 +111,29 @@ static void stopped_together(void **state)
 {
     const struct ls_lineage first = database(100, 3, 50, "abc");
 
-    assert_int_equal(answer(first, database(100, 3, 50, "cba"), 3), LS_LINEAGE_PROVEN);
-    assert_int_equal(answer(first, database(99, 3, 50, "abc"), 3), LS_LINEAGE_BEHIND);
-    assert_int_equal(answer(first, database(101, 3, 50, "abc"), 3), LS_LINEAGE_DIVERGED);
-    assert_int_equal(answer(first, database(102, 3, 50, "abc"), 3), LS_LINEAGE_AHEAD);
-    assert_int_equal(answer(first, database(100, 3, 50, "abd"), 3), LS_LINEAGE_DIVERGED);
-    assert_int_equal(answer(first, database(100, 4, 90, "c"), 3), LS_LINEAGE_DIVERGED);
-    assert_int_equal(answer(first, first, 2), LS_LINEAGE_UNRECORDED);
-    assert_int_equal(answer(database(100, 0, 0, ""), first, 3), LS_LINEAGE_UNRECORDED);
+    assert_int_equal(answer(first, database(100, 3, 50, "cba")), LS_LINEAGE_PROVEN);
+    assert_int_equal(answer(first, database(99, 3, 50, "abc")), LS_LINEAGE_BEHIND);
+    assert_int_equal(answer(first, database(101, 3, 50, "abc")), LS_LINEAGE_DIVERGED);
+    assert_int_equal(answer(first, database(102, 3, 50, "abc")), LS_LINEAGE_AHEAD);
+    assert_int_equal(answer(first, database(100, 3, 50, "abd")), LS_LINEAGE_DIVERGED);
+    assert_int_equal(answer(first, database(100, 4, 90, "c")), LS_LINEAGE_DIVERGED);
+    assert_int_equal(answer(database(100, 0, 0, ""), first), LS_LINEAGE_UNRECORDED);
 }
 
 static void stopped_one_after_the_other(void **state)
 {
     const struct ls_lineage last = database(102, 5, 102, "a");
 
-    assert_int_equal(answer(last, database(101, 4, 101, "ab"), 3), LS_LINEAGE_PROVEN);
-    assert_int_equal(answer(last, database(100, 3, 50, "abc"), 3), LS_LINEAGE_PROVEN);
+    assert_int_equal(answer(last, database(101, 4, 101, "ab")), LS_LINEAGE_PROVEN);
+    assert_int_equal(answer(last, database(100, 3, 50, "abc")), LS_LINEAGE_PROVEN);
     /* A write-set came after it had stopped. */
-    assert_int_equal(answer(last, database(99, 3, 50, "abc"), 3), LS_LINEAGE_BEHIND);
-    assert_int_equal(answer(database(103, 5, 102, "a"), database(101, 4, 101, "ab"), 3),
+    assert_int_equal(answer(last, database(99, 3, 50, "abc")), LS_LINEAGE_BEHIND);
+    assert_int_equal(answer(database(103, 5, 102, "a"), database(101, 4, 101, "ab")),
                      LS_LINEAGE_BEHIND);
     /* The numbers fit, but it was in another component. */
-    assert_int_equal(answer(last, database(101, 4, 101, "bc"), 3), LS_LINEAGE_BEHIND);
+    assert_int_equal(answer(last, database(101, 4, 101, "bc")), LS_LINEAGE_BEHIND);
     /* Two views cannot both have been leaves. */
-    assert_int_equal(answer(last, database(100, 3, 50, "ab"), 3), LS_LINEAGE_BEHIND);
+    assert_int_equal(answer(last, database(100, 3, 50, "ab")), LS_LINEAGE_BEHIND);
 }
 
 #define CLUSTER "c1000000-0000-0000-0000-000000000000"
@@ -154,7 +153,7 @@ static void reads_the_stored_view(void **state)
     struct ls_lineage l;
 
     assert_true(parses(ROW("62") ROW("61") "end\n", &l));
-    assert_int_equal(answer(database(100, 3, 50, "ab"), l, 3), LS_LINEAGE_PROVEN);
+    assert_int_equal(answer(database(100, 3, 50, "ab"), l), LS_LINEAGE_PROVEN);
     assert_false(parses(ROW("62") ROW("61"), &l));
     assert_int_equal(l.count, 0);
     assert_false(parses("end\n", &l));

@@ -370,7 +370,9 @@ static void test_leftover_entry(void **state)
     const struct ls_start_peers home = peers_of(0), edited = peers_of(RELISTED);
 
     (void)state;
-    config.format = LS_FORMAT_EXPECTED;
+    config.format = LS_RECORD_FORMAT_LOWEST - 1;
+    assert_true(ls_start_peers_leads_to(&home, &now, &p));
+    config.format = LS_RECORD_FORMAT;
     assert_false(ls_start_peers_leads_to(&home, &now, &p));
     assert_true(ls_start_peers_leads_to(&edited, &now, &p));
     p.addr = "b:1";

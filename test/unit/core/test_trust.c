@@ -29,7 +29,7 @@ static int set_up(void **state)
 {
     memset(&config, 0, sizeof(config));
     memset(&file, 0, sizeof(file));
-    config.format = LS_FORMAT_TRUST;
+    config.format = LS_RECORD_FORMAT;
     for (uint8_t n = ROOT; n <= (uint8_t)GRANDCHILD; n++) {
         struct ls_member m = {.id = id_of(n)};
         struct ls_key_id key = key_of(n);
@@ -145,12 +145,6 @@ static void a_full_list_keeps_its_keys_and_is_stored_whole(void **state)
     assert_memory_equal(&decoded.trust, &config.trust, sizeof(config.trust));
     assert_int_equal(ls_config_decode(bytes, (size_t)(w.pos - bytes) - 1, &decoded, NULL),
                      LS_E_CORRUPT);
-
-    config.format = LS_FORMAT_TRUST - 1;
-    w = ls_writer_init(bytes, sizeof(bytes));
-    assert_true(ls_config_encode(&config, &w));
-    assert_int_equal(ls_config_decode(bytes, (size_t)(w.pos - bytes), &decoded, NULL), LS_OK);
-    assert_true(ls_trust_is_empty(&decoded.trust));
 }
 
 static void lines_read_as_people_save_them(void **state)

@@ -215,7 +215,7 @@ static void test_newer_version(void **state)
 
     store(f, 1, 2, true);
     data = fixture_read_file(f, NAME, &size);
-    data[18] += 8;
+    data[18] = LS_RECORD_FORMAT;
     sum = ls_hash64(data + 16, 512 - 16);
     memcpy(data + 8, &sum, sizeof(sum));
     fixture_write_file(f, NAME, data, size);

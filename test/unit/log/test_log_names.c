@@ -43,7 +43,7 @@ static void shell(const struct fixture *f, const char *command)
     assert_int_equal(system(line), 0); /* NOLINT: the commands are this file's */
 }
 
-/* A log of several segments and an identity, with all links. */
+/* A log of several segments and an identity, with the links of releases up to 0.7.0. */
 static void make_files(struct fixture *f)
 {
     struct ls_identity_file *file;
@@ -57,12 +57,12 @@ static void make_files(struct fixture *f)
     assert_int_equal(ls_identity_write(file, &id, NULL), LS_OK);
     ls_identity_close(file);
     fixture_open(f);
-    assert_int_equal(ls_log_set_old_names(f->log, true, NULL), LS_OK);
     for (int i = 0; i < ENTRIES; i++) {
         fixture_append(f, 1, 1500, 1);
         fixture_flush(f);
     }
     fixture_close(f);
+    shell(f, "for f in lockstep-0*.sst; do ln -s $f ${f%sst}log; done");
     shell(f, "test -L lockstep-00000004.log && test -L lockstep-identity.log");
 }
 
@@ -81,17 +81,6 @@ static void check_readable(const char *dir)
     assert_false(flag);
     assert_int_equal(ls_log_last(log).index, ENTRIES);
     ls_log_close(log);
-}
-
-/* An older release sees what the old names lead to, and nothing else. */
-static void check_old_view(const struct fixture *f)
-{
-    char dir[128];
-
-    shell(f, "mkdir view && cp -L lockstep-*.log view");
-    fixture_path(f, "view", dir);
-    check_readable(dir);
-    shell(f, "rm -r view");
 }
 
 static enum ls_rc start(const struct fixture *f)
@@ -118,11 +107,9 @@ static void migrate_with_crashes(struct fixture *f, const char *older_release, c
         rc = start(f);
         changes_left = -1;
         check_readable(f->dir);
-        check_old_view(f);
         assert_int_equal(start(f), LS_OK);
-        shell(f, "test -z \"$(find . -name '*.log' -type f)\"");
+        shell(f, "test -z \"$(find . -name '*.log' ! -name lockstep-identity.log)\"");
         shell(f, after);
-        check_old_view(f);
         check_readable(f->dir);
     }
     assert_true(step > 2);
@@ -180,7 +167,6 @@ static void test_links_that_it_has_set_aside(void **state)
     assert_int_equal(start(f), LS_OK);
     assert_int_equal(ls_aside_restore(f->dir, NULL), LS_OK);
     check_readable(f->dir);
-    check_old_view(f);
 }
 
 static void test_only_our_names(void **state)

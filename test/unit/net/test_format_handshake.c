@@ -12,8 +12,8 @@
 
 #include <cmocka.h>
 
-#define OLD 2
-#define NEW 3
+#define OLD LS_WIRE_VERSION_MIN
+#define NEW LS_WIRE_VERSION_MAX
 
 static void set_format(struct node *n, void *format)
 {

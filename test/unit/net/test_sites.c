@@ -156,34 +156,11 @@ static void test_invalid_streams(void **state)
     ls_compressor_destroy(z);
 }
 
-static void test_older_release(void **state)
-{
-    struct node *n = node_start(&(struct node_options){.id = 1, .incarnation = 1, .site = "a"});
-    int fd = connect_as_peer(n, LS_COMPRESS_WIRE_VERSION - 1);
-    uint8_t bytes[4096];
-    ssize_t got = 0, more;
-
-    announce_compression(fd);
-    while ((more = raw_receive(fd, bytes + got, sizeof(bytes) - (size_t)got, 0)) > 0) {
-        got += more;
-    }
-    assert_int_equal(log_count("sent invalid data"), 1);
-    assert_true(got > 0);
-    struct ls_frame f;
-    for (ssize_t at = 0; at < got; at += (ssize_t)ls_frame_total(&f)) {
-        assert_int_equal(ls_frame_open(bytes + at, &f, NULL), LS_OK);
-        assert_int_not_equal(f.type, LS_FRAME_COMPRESS);
-    }
-    close(fd);
-    node_stop(n);
-}
-
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_only_between_sites),
         cmocka_unit_test(test_invalid_streams),
-        cmocka_unit_test(test_older_release),
     };
 
     log_reset();

@@ -115,23 +115,6 @@ static void test_stateless_is_never_chosen(void **state)
     assert_int_equal(choose_named(&c, "n1"), -LS_E_NOTFOUND);
 }
 
-/* A node of format 2 would refuse the configuration. */
-static void test_stateless_needs_format_3(void **state)
-{
-    static uint8_t bytes[LS_CONFIG_MAX_BYTES];
-    struct ls_config c = make_config(2), read;
-
-    c.members[1].stateless = 1;
-    for (c.format = 2; c.format <= 3; c.format++) {
-        struct ls_writer w = ls_writer_init(bytes, sizeof(bytes));
-
-        assert_true(ls_config_encode(&c, &w));
-        assert_int_equal(ls_config_decode(bytes, (size_t)(w.pos - bytes), &read, NULL), LS_OK);
-        assert_int_equal(read.members[1].stateless, c.format == 3);
-        assert_int_equal(read.members[1].no_data, 0);
-    }
-}
-
 static void test_ranking(void **state)
 {
     struct ls_config c = make_config(4);
@@ -288,7 +271,6 @@ int main(void)
         cmocka_unit_test(test_named_by_the_beginning),
         cmocka_unit_test(test_only_synced_with_data),
         cmocka_unit_test(test_stateless_is_never_chosen),
-        cmocka_unit_test(test_stateless_needs_format_3),
         cmocka_unit_test(test_ranking),
         cmocka_unit_test(test_sites),
         cmocka_unit_test(test_lines),

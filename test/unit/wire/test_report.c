@@ -17,6 +17,24 @@ static const struct ls_report sent = {.applied = 77,
                                       .no_replica = true,
                                       .version = "1.2.3"};
 
+/* The bytes of the empty fields that follow each field. */
+enum {
+    AFTER_HOOKS = 5,
+    AFTER_CONNECTIONS = AFTER_HOOKS + 1,
+    AFTER_DISKS = AFTER_CONNECTIONS + 4,
+    AFTER_STATEMENT = AFTER_DISKS + 1,
+    AFTER_LAG = AFTER_STATEMENT + 83,
+    AFTER_JOB = AFTER_LAG + 8,
+    AFTER_TRANSFER = AFTER_JOB + 2,
+    AFTER_CALM = AFTER_TRANSFER + 32,
+};
+
+/* Returns the size of a body that ends early, as wire version 9 sends it. */
+static size_t encode_without(const struct ls_report *r, uint8_t *frame, size_t tail)
+{
+    return ls_report_encode(r, frame) - LS_FRAME_HEADER_SIZE - tail;
+}
+
 static void test_round_trip_with_later_fields(void **state)
 {
     uint8_t frame[LS_REPORT_FRAME_MAX] = {0};
@@ -45,7 +63,7 @@ static void test_statement(void **state)
         .id = {.b = {1}}, .fit = true, .holds = 9, .count = LS_RESTART_MEMBERS_MAX};
     with.restart.members[LS_RESTART_MEMBERS_MAX - 1] = 5;
     with.restart.choice = with.restart.id;
-    size_t size = ls_report_encode(&with, frame) - LS_FRAME_HEADER_SIZE;
+    size_t size = encode_without(&with, frame, AFTER_STATEMENT);
     assert_true(ls_report_decode(frame + LS_FRAME_HEADER_SIZE, size, &got));
     assert_true(got.restart.fit && !got.restart.has_log && got.restart.holds == 9 &&
                 got.restart.members[LS_RESTART_MEMBERS_MAX - 1] == 5 &&
@@ -59,13 +77,13 @@ static void test_invalid(void **state)
     uint8_t frame[LS_REPORT_FRAME_MAX];
     const uint8_t *body = frame + LS_FRAME_HEADER_SIZE;
     struct ls_report r = sent, got;
-    size_t size = ls_report_encode(&r, frame) - LS_FRAME_HEADER_SIZE;
+    size_t size = encode_without(&r, frame, AFTER_CALM);
 
-    for (size_t cut = 0; cut < size - 8; cut++) {
+    for (size_t cut = 0; cut < size; cut++) {
         assert_false(ls_report_decode(body, cut, &got));
     }
-    assert_true(ls_report_decode(body, size - 8, &got)); /* as in wire version 3 */
-    assert_int_equal(got.calm_at, 0);
+    assert_true(ls_report_decode(body, size, &got));
+    assert_int_equal(got.calm_at, 78);
     r.version[1] = '\n';
     ls_report_encode(&r, frame);
     assert_false(ls_report_decode(body, size, &got));
@@ -94,7 +112,7 @@ static void test_transfer(void **state)
     r.transfer = (struct ls_report_transfer){.phase = 2, .done = 5, .total = 9, .rate = 3};
     memset(r.version, 'v', sizeof(r.version) - 1);
     memset(r.transfer.peer, 'p', sizeof(r.transfer.peer) - 1);
-    size_t size = ls_report_encode(&r, frame) - LS_FRAME_HEADER_SIZE;
+    size_t size = encode_without(&r, frame, AFTER_TRANSFER);
     assert_true(ls_report_decode(frame + LS_FRAME_HEADER_SIZE, size, &got));
     assert_int_equal(got.transfer.done * 100 + got.transfer.total * 10 + got.transfer.rate, 593);
     assert_string_equal(got.transfer.peer, r.transfer.peer);
@@ -114,7 +132,7 @@ static void test_job(void **state)
     r.job = job;
     r.job_size = sizeof(job);
     for (r.transfer.phase = 0; r.transfer.phase < 2; r.transfer.phase++) {
-        size_t size = ls_report_encode(&r, frame) - LS_FRAME_HEADER_SIZE;
+        size_t size = encode_without(&r, frame, AFTER_JOB);
 
         assert_true(ls_report_decode(frame + LS_FRAME_HEADER_SIZE, size, &got));
         assert_int_equal(got.transfer.phase, r.transfer.phase);
@@ -129,7 +147,7 @@ static void test_lag(void **state)
 {
     uint8_t frame[LS_REPORT_FRAME_MAX], *body = frame + LS_FRAME_HEADER_SIZE;
     struct ls_report r = {.has_lag = true, .lag_us = 81000}, got;
-    size_t size = ls_report_encode(&r, frame) - LS_FRAME_HEADER_SIZE;
+    size_t size = encode_without(&r, frame, AFTER_LAG);
 
     assert_true(ls_report_decode(body, size, &got));
     assert_true(got.has_lag && got.lag_us == 81000 && got.job == NULL && got.transfer.phase == 0);
@@ -146,7 +164,7 @@ static void test_disks(void **state)
     struct ls_report r = {.disks.count = LS_REPORT_DISKS}, got;
 
     r.disks.at[2] = (struct ls_report_disk){5, 9, 7, LS_DISK_LOG, true, "/log"};
-    size_t size = ls_report_encode(&r, frame) - LS_FRAME_HEADER_SIZE;
+    size_t size = encode_without(&r, frame, AFTER_DISKS);
     const struct ls_report_disk *d = &got.disks.at[2];
     assert_true(ls_report_decode(body, size, &got));
     assert_true(d->free_bytes == 5 && d->size_bytes == 9 && d->full_in_s == 7 && d->full &&
@@ -160,7 +178,7 @@ static void test_connections(void **state)
 {
     uint8_t frame[LS_REPORT_FRAME_MAX], *body = frame + LS_FRAME_HEADER_SIZE;
     struct ls_report r = {.has_connections = true, .connections = 151}, got;
-    size_t size = ls_report_encode(&r, frame) - LS_FRAME_HEADER_SIZE;
+    size_t size = encode_without(&r, frame, AFTER_CONNECTIONS);
 
     assert_true(ls_report_decode(body, size, &got));
     assert_true(got.has_connections && got.connections == 151 && got.disks.count == 0);
@@ -172,7 +190,7 @@ static void test_hooks(void **state)
 {
     uint8_t frame[LS_REPORT_FRAME_MAX], *body = frame + LS_FRAME_HEADER_SIZE;
     struct ls_report r = {.hooks = LS_HOOKS_LACKING}, got;
-    size_t size = ls_report_encode(&r, frame) - LS_FRAME_HEADER_SIZE;
+    size_t size = encode_without(&r, frame, AFTER_HOOKS);
 
     assert_true(ls_report_decode(body, size, &got));
     assert_true(got.hooks == LS_HOOKS_LACKING && !got.has_connections);
