@@ -3,6 +3,7 @@
 
 #include "gcomm/log/seal.h"
 #include "wsrep/base/logger.h"
+#include "wsrep/base/text.h"
 #include "wsrep/os/file.h"
 
 #include <inttypes.h>
@@ -10,7 +11,6 @@
 #include <string.h>
 
 #define FILE_BYTES_MAX 65536
-#define BOM "\xef\xbb\xbf"
 
 struct span {
     const char *at, *end;
@@ -54,30 +54,10 @@ static bool parse_id(struct span s, uint32_t *id)
     return n > 0 && n <= UINT32_MAX;
 }
 
-static int hex_digit(char c)
-{
-    if (c >= '0' && c <= '9') {
-        return c - '0';
-    }
-    c |= 0x20;
-    return c >= 'a' && c <= 'f' ? c - 'a' + 10 : -1;
-}
-
 static bool parse_bytes(struct span s, uint8_t out[LS_CIPHER_KEY_BYTES])
 {
-    if (s.end - s.at != 2 * LS_CIPHER_KEY_BYTES) {
-        return false;
-    }
-    for (size_t i = 0; i < LS_CIPHER_KEY_BYTES; i++) {
-        int high = hex_digit(s.at[2 * i]);
-        int low = hex_digit(s.at[2 * i + 1]);
-
-        if (high < 0 || low < 0) {
-            return false;
-        }
-        out[i] = (uint8_t)(high * 16 + low);
-    }
-    return true;
+    return s.end - s.at == 2 * LS_CIPHER_KEY_BYTES &&
+           ls_text_from_hex(s.at, out, LS_CIPHER_KEY_BYTES);
 }
 
 static enum ls_rc parse_line(struct span line, struct ls_log_keys *out, struct ls_error *err)
@@ -108,12 +88,9 @@ static enum ls_rc parse_line(struct span line, struct ls_log_keys *out, struct l
 enum ls_rc ls_log_keys_parse(const char *text, size_t size, struct ls_log_keys *out,
                              struct ls_error *err)
 {
-    struct span rest = {text, text + size};
+    struct span rest = {text + ls_text_mark_size(text, size), text + size};
 
     memset(out, 0, sizeof(*out));
-    if (size >= strlen(BOM) && memcmp(text, BOM, strlen(BOM)) == 0) {
-        rest.at += strlen(BOM);
-    }
     for (unsigned number = 1; rest.at < rest.end; number++) {
         struct span whole = {rest.at, find(rest, '\n')};
         struct span line = trimmed(whole.at, find(whole, '#'));

@@ -1,6 +1,8 @@
 /* Encodes, reads and follows the records of a schema change; see change_rule.h. */
 #include "plugin/records/change_rule.h"
 
+#include "wsrep/base/text.h"
+
 #include <stdlib.h>
 #include <string.h>
 
@@ -113,11 +115,9 @@ static bool take_bytes(const char **text, char *bytes, size_t most, size_t *size
     if (digits != strspn(at, "0123456789abcdef") || digits % 2 != 0 || digits / 2 > most) {
         return false;
     }
-    for (*size = 0; *size < digits / 2; at += 2) {
-        bytes[(*size)++] = (char)strtoul((char[]){at[0], at[1], '\0'}, NULL, 16);
-    }
-    *text = at + (*at == ',');
-    return true;
+    *size = digits / 2;
+    *text = at + digits + (at[digits] == ',');
+    return ls_text_from_hex(at, bytes, *size);
 }
 
 static bool parse_begin(const char *text, struct ls_change_record *out)

@@ -1,6 +1,8 @@
 /* See key_id.h. */
 #include "wsrep/base/key_id.h"
 
+#include "wsrep/base/text.h"
+
 #include <stdio.h>
 #include <string.h>
 #include <strings.h>
@@ -38,16 +40,11 @@ struct ls_key_id_text ls_key_id_text(const struct ls_key_id *k)
 
 bool ls_key_id_parse(const char *text, size_t size, struct ls_key_id *out)
 {
+    if (size == 2 * sizeof(out->b) && ls_text_from_hex(text, out->b, sizeof(out->b))) {
+        return true;
+    }
     *out = (struct ls_key_id){0};
-    if (size != 2 * sizeof(out->b) || strspn(text, "0123456789abcdefABCDEF") < size) {
-        return false;
-    }
-    for (size_t i = 0; i < size; i++) {
-        int digit = text[i] <= '9' ? text[i] - '0' : (text[i] | 0x20) - 'a' + 10;
-
-        out->b[i / 2] = (uint8_t)(out->b[i / 2] << 4 | digit);
-    }
-    return true;
+    return false;
 }
 
 bool ls_key_list_has(const struct ls_key_list *l, const struct ls_key_id *k)
@@ -88,7 +85,7 @@ unsigned ls_key_lines_parse(const char *text, struct ls_key_lines *out)
     struct ls_key_id trusted, revoked, next;
 
     memset(out, 0, sizeof(*out));
-    text += strncmp(text, "\xef\xbb\xbf", 3) == 0 ? 3 : 0;
+    text += ls_text_mark_size(text, SIZE_MAX);
     for (unsigned number = 1; *text != '\0'; number++) {
         text += strspn(text, BLANKS);
         if (!read_line(text, LS_KEY_LINE_TRUSTED, &trusted) ||

@@ -59,14 +59,34 @@ bool ls_text_is_word(char c, const char *others)
     return u != '\0' && ((u < 0x80 && isalnum(u)) || strchr(others, c) != NULL);
 }
 
+bool ls_text_from_hex(const char *digits, void *bytes, size_t size)
+{
+    uint8_t *out = bytes;
+
+    for (size_t i = 0; i < 2 * size; i++) {
+        const int c = (uint8_t)digits[i];
+
+        if (!isxdigit(c)) {
+            return false;
+        }
+        const int digit = c <= '9' ? c - '0' : (c | 0x20) - 'a' + 10;
+        out[i / 2] = (uint8_t)(i % 2 == 0 ? digit << 4 : out[i / 2] | digit);
+    }
+    return true;
+}
+
+size_t ls_text_mark_size(const char *text, size_t len)
+{
+    const size_t size = strlen(BYTE_ORDER_MARK);
+
+    return len >= size && strncmp(text, BYTE_ORDER_MARK, size) == 0 ? size : 0;
+}
+
 char *ls_text_next_line(char **cursor)
 {
-    char *line = *cursor, *end;
-
     /* On any line, because files get concatenated. */
-    if (strncmp(line, BYTE_ORDER_MARK, strlen(BYTE_ORDER_MARK)) == 0) {
-        line += strlen(BYTE_ORDER_MARK);
-    }
+    char *line = *cursor + ls_text_mark_size(*cursor, SIZE_MAX), *end;
+
     if (*line == '\0') {
         *cursor = line;
         return NULL;

@@ -22,6 +22,14 @@ bool ls_text_is_control(char c);
 /* An ASCII letter or digit, or a character of `others`. */
 bool ls_text_is_word(char c, const char *others);
 
+/* Reads `size` bytes from twice as many hex digits of either case. False: another character, such
+ * as a NUL, is among them. It reads no further than that one. */
+bool ls_text_from_hex(const char *digits, void *bytes, size_t size);
+
+/* Returns the size of the UTF-8 byte-order mark with which text begins; 0 if it has none. The text
+ * ends after len bytes or at a NUL. */
+size_t ls_text_mark_size(const char *text, size_t len);
+
 /* Cuts the next line out of the NUL-terminated text at *cursor, in place, and moves *cursor behind
  * it. A line ends with LF, CRLF or CR. The result has neither the line end nor a UTF-8 byte-order
  * mark at its start; blanks stay. NULL: no line is left. */

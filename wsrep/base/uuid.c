@@ -1,6 +1,8 @@
 /* UUIDs and GTIDs: comparison, parsing and formatting. */
 #include "wsrep/base/uuid.h"
 
+#include "wsrep/base/text.h"
+
 #include <errno.h>
 #include <inttypes.h>
 #include <stdio.h>
@@ -62,38 +64,19 @@ char *ls_uuid_format(const struct ls_uuid *u, char *out)
     return out;
 }
 
-static int hex_value(char c)
-{
-    if (c >= '0' && c <= '9') {
-        return c - '0';
-    }
-    if (c >= 'a' && c <= 'f') {
-        return c - 'a' + 10;
-    }
-    if (c >= 'A' && c <= 'F') {
-        return c - 'A' + 10;
-    }
-    return -1;
-}
-
 bool ls_uuid_parse(const char *s, struct ls_uuid *out)
 {
     struct ls_uuid u;
 
     for (size_t i = 0; i < sizeof(u.b); i++) {
-        int hi;
-        int lo;
         if (i == 4 || i == 6 || i == 8 || i == 10) {
             if (*s++ != '-') {
                 return false;
             }
         }
-        hi = hex_value(s[0]);
-        lo = hi < 0 ? -1 : hex_value(s[1]);
-        if (lo < 0) {
+        if (!ls_text_from_hex(s, &u.b[i], 1)) {
             return false;
         }
-        u.b[i] = (uint8_t)(hi << 4 | lo);
         s += 2;
     }
     *out = u;

@@ -250,12 +250,8 @@ static json_t *decode(const char *hex)
     char text[LS_JOB_DATA_MAX];
     size_t size = strlen(hex) / 2;
 
-    if (size > sizeof(text) || hex[2 * size] != '\0' ||
-        strspn(hex, "0123456789abcdefABCDEF") != 2 * size) {
+    if (size > sizeof(text) || hex[2 * size] != '\0' || !ls_text_from_hex(hex, text, size)) {
         return NULL;
-    }
-    for (size_t i = 0; i < size; i++) {
-        text[i] = (char)strtoul((char[]){hex[2 * i], hex[2 * i + 1], '\0'}, NULL, 16);
     }
     return size > 0 ? json_loadb(text, size, 0, NULL) : json_null();
 }

@@ -6,6 +6,7 @@
 #include "plugin/ctl/compare/time_zone.h"
 #include "plugin/records/barrier.h"
 #include "wsrep/base/alloc.h"
+#include "wsrep/base/text.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -106,10 +107,8 @@ static enum ls_rc take_part(void *ctx, const struct ls_change *c, struct ls_erro
         b.kind != LS_BARRIER_ROWS || strcmp(b.id, s->id) != 0 || b.digit_count < 2) {
         return LS_OK;
     }
-    for (size_t i = 2; i + 1 < b.digit_count; i += 2) {
-        uint8_t byte = (uint8_t)((strchr(digits, b.digits[i]) - digits) << 4 |
-                                 (strchr(digits, b.digits[i + 1]) - digits));
-
+    uint8_t byte;
+    for (size_t i = 2; i + 1 < b.digit_count && ls_text_from_hex(b.digits + i, &byte, 1); i += 2) {
         ls_ctl_buf_bytes(s->record, &byte, 1);
     }
     s->complete = ls_repair_record_ends(&b);
