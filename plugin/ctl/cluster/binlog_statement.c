@@ -1,9 +1,9 @@
 /* See binlog_statement.h. */
 #include "plugin/ctl/cluster/binlog_statement.h"
 
-#include "plugin/binlog/base64.h"
 #include "plugin/binlog/write.h"
 #include "wsrep/base/alloc.h"
+#include "wsrep/os/base64.h"
 
 #include <stdlib.h>
 #include <strings.h>

@@ -5,6 +5,7 @@
 #include "wsrep/base/cursor.h"
 #include "wsrep/base/hash.h"
 #include "wsrep/base/text.h"
+#include "wsrep/os/base64.h"
 
 #include <ctype.h>
 
@@ -12,8 +13,6 @@
 #define VERSION 1 /* of the messages */
 #define BYTES_MAX (LS_HOST_SIZE + 80)
 #define LAST_SECOND 253402300799LL /* of the year 9999 */
-
-static const char base64url[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
 
 static bool consists_of(const char *text, const char *others)
 {
@@ -72,11 +71,19 @@ static bool is_whole(const struct ls_reader *r)
 
 /* ---- the invitation ---- */
 
+/* Writes base64url: base64 with two other digits, and without padding. */
+static void encode_base64url(char *out, const uint8_t *bytes, size_t size)
+{
+    for (const char *end = ls_base64_encode(out, bytes, size); out < end; out++) {
+        *out = (char)(*out == '+' ? '-' : *out == '/' ? '_' : *out == '=' ? '\0' : *out);
+    }
+}
+
 char *ls_invitation_encode(const struct ls_invitation *in)
 {
     uint8_t bytes[BYTES_MAX] = {0};
     struct ls_writer w = ls_writer_init(bytes, sizeof(bytes));
-    struct ls_ctl_buf text = {0};
+    char text[LS_BASE64_SIZE(BYTES_MAX)];
 
     ls_put_u8(&w, in->arbitrator);
     ls_put_i64(&w, in->expires_s);
@@ -84,42 +91,33 @@ char *ls_invitation_encode(const struct ls_invitation *in)
     ls_put_bytes(&w, in->fingerprint, sizeof(in->fingerprint));
     ls_put_bytes(&w, in->secret, sizeof(in->secret));
     ls_put_u32(&w, (uint32_t)ls_hash64(bytes, (size_t)(w.pos - bytes)));
-    ls_ctl_buf_add(&text, PREFIX);
-    for (size_t bit = 0; bit < (size_t)(w.pos - bytes) * 8; bit += 6) {
-        unsigned pair = (unsigned)bytes[bit / 8] << 8 | bytes[bit / 8 + 1];
-
-        ls_ctl_buf_add(&text, "%c", base64url[pair >> (10 - bit % 8) & 63]);
-    }
-    return text.text;
+    encode_base64url(text, bytes, (size_t)(w.pos - bytes));
+    return ls_ctl_format(PREFIX "%s", text);
 }
 
-/* The number of bytes; 0 if the text is not base64url as the encoder writes it, or is too long. */
-static size_t decode_base64(const char *text, uint8_t out[BYTES_MAX])
+/* The number of bytes; 0 if the text is not what the encoder writes, or is too long. */
+static size_t decode_base64url(const char *text, uint8_t out[BYTES_MAX + 2])
 {
-    unsigned held = 0, bits = 0;
-    size_t size = 0;
+    char other[LS_BASE64_SIZE(BYTES_MAX)];
+    const size_t len = strlen(text), size = len * 3 / 4, padded = (len + 3) / 4 * 4;
 
-    for (; *text != '\0'; text++) {
-        const char *digit = strchr(base64url, *text);
-
-        if (digit == NULL || size == BYTES_MAX) {
-            return 0;
-        }
-        held = held << 6 | (unsigned)(digit - base64url);
-        bits += 6;
-        if (bits >= 8) {
-            bits -= 8;
-            out[size++] = (uint8_t)(held >> bits);
-            held &= (1U << bits) - 1;
-        }
+    if (size > BYTES_MAX || padded >= sizeof(other)) {
+        return 0;
     }
-    return held == 0 && bits < 6 ? size : 0;
+    for (size_t i = 0; i < padded; i++) {
+        other[i] = (char)(i >= len ? '=' : text[i] == '-' ? '+' : text[i] == '_' ? '/' : text[i]);
+    }
+    if (!ls_base64_decode(out, other, padded)) {
+        return 0;
+    }
+    encode_base64url(other, out, size);
+    return strcmp(other, text) == 0 ? size : 0;
 }
 
 static bool decode_fields(const char *text, struct ls_invitation *out)
 {
-    uint8_t bytes[BYTES_MAX] = {0};
-    size_t size = decode_base64(text, bytes);
+    uint8_t bytes[BYTES_MAX + 2] = {0};
+    size_t size = decode_base64url(text, bytes);
     struct ls_reader r = ls_reader_init(bytes, size);
 
     out->arbitrator = get_flag(&r);

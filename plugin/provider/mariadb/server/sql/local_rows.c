@@ -4,8 +4,8 @@
 #include "plugin/provider/mariadb/server/sql/local_sql.h"
 #include "plugin/server/constants.h"
 
-#include "plugin/binlog/base64.h"
 #include "plugin/binlog/write.h"
+#include "wsrep/os/base64.h"
 
 #include <stdlib.h>
 #include <string.h>

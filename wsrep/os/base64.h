@@ -1,7 +1,8 @@
-/* Encodes events for a BINLOG statement. */
-#ifndef LS_BINLOG_BASE64_H
-#define LS_BINLOG_BASE64_H
+/* Base64 (RFC 4648) without line breaks, on OpenSSL. */
+#ifndef LS_OS_BASE64_H
+#define LS_OS_BASE64_H
 
+#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
@@ -10,5 +11,7 @@
 
 /* Writes the bytes as base64, and returns the address of the final NUL. */
 char *ls_base64_encode(char *out, const uint8_t *bytes, size_t size);
+/* Writes three bytes for each four characters, padding included. False: the text is not base64. */
+bool ls_base64_decode(uint8_t *out, const char *text, size_t len);
 
 #endif
