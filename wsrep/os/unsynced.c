@@ -8,21 +8,17 @@
 #include "wsrep/os/file.h"
 #include "wsrep/os/thread.h"
 #include "wsrep/os/tree.h"
+#include "wsrep/os/watch.h"
 
 #include <errno.h>
 #include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/inotify.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
 #define CHANGES_MAX 128 /* more take longer one by one than the whole file system */
-#define NAME_COMES (IN_CREATE | IN_MOVED_TO)
-#define NAME_GOES (IN_DELETE | IN_MOVED_FROM)
-#define TOP_EVENTS (NAME_COMES | NAME_GOES | IN_ONLYDIR)
-#define EVENTS (TOP_EVENTS | IN_MODIFY | IN_CLOSE_WRITE)
 
 /* In a subdirectory, a written file. At the top, a new name, which may be a subdirectory. With an
  * empty name, the directory itself. */
@@ -89,25 +85,27 @@ static void add(struct changes *all, int watch, const char *name, bool closed)
     }
 }
 
-static void note(struct ls_unsynced *u, const struct inotify_event *e)
+static void note(void *ctx, int watch, enum ls_watch_event event, const char *name, bool is_dir)
 {
+    struct ls_unsynced *u = ctx;
     struct changes *all = &u->pending;
-    bool top = e->wd == u->top_watch;
+    const bool top = watch == u->top_watch;
+    const bool name_comes = event == LS_WATCH_CREATED || event == LS_WATCH_MOVED_IN;
 
-    if (e->len == 0) {
-        all->incomplete = all->incomplete || (e->mask & (IN_Q_OVERFLOW | IN_UNMOUNT)) != 0;
+    if (name[0] == '\0') {
+        all->incomplete = all->incomplete || event == LS_WATCH_LOST;
         return;
     }
-    if ((e->mask & (NAME_COMES | NAME_GOES)) != 0 && (!top || (e->mask & IN_ISDIR) != 0)) {
-        add(all, e->wd, "", false);
+    if ((name_comes || event == LS_WATCH_REMOVED) && (!top || is_dir)) {
+        add(all, watch, "", false);
     }
-    if (!top && u->skips(e->name)) {
+    if (!top && u->skips(name)) {
         return;
     }
-    struct change *c = find(all, e->wd, e->name);
-    if ((e->mask & (NAME_COMES | IN_MODIFY)) != 0) {
-        add(all, e->wd, e->name, top || (e->mask & IN_MOVED_TO) != 0);
-    } else if (c != NULL && (e->mask & IN_CLOSE_WRITE) != 0) {
+    struct change *c = find(all, watch, name);
+    if (name_comes || event == LS_WATCH_WRITTEN) {
+        add(all, watch, name, top || event == LS_WATCH_MOVED_IN);
+    } else if (c != NULL && event == LS_WATCH_CLOSED) {
         c->closed = true;
     } else if (c != NULL) {
         *c = all->list[--all->count];
@@ -116,16 +114,9 @@ static void note(struct ls_unsynced *u, const struct inotify_event *e)
 
 void ls_unsynced_collect(struct ls_unsynced *u)
 {
-    _Alignas(struct inotify_event) char bytes[8192];
-    ssize_t got;
-
     ls_mutex_lock(&u->pending_lock);
-    while (u->queue >= 0 && (got = read(u->queue, bytes, sizeof(bytes))) > 0) {
-        for (const char *at = bytes; at < bytes + got;) {
-            const struct inotify_event *e = (const struct inotify_event *)at;
-            note(u, e);
-            at += sizeof(*e) + e->len;
-        }
+    if (u->queue >= 0) {
+        ls_watch_read(u->queue, note, u);
     }
     ls_mutex_unlock(&u->pending_lock);
 }
@@ -182,8 +173,8 @@ static const char *watch_subdir(struct ls_unsynced *u, const char *name)
         free(path);
         return NULL;
     }
-    int watch = inotify_add_watch(u->queue, path, EVENTS);
-    if (watch < 0 && errno != ENOENT) {
+    int watch;
+    if (ls_watch_add(u->queue, path, LS_WATCH_WRITES, &watch, NULL) != LS_OK && errno != ENOENT) {
         go_blind(u, path, errno);
     }
     u->subdirs = ls_resize(u->subdirs, (u->subdir_count + 1) * sizeof(*u->subdirs));
@@ -338,9 +329,9 @@ struct ls_unsynced *ls_unsynced_watch(const char *dir, bool (*skips)(const char 
     u->skips = skips;
     ls_mutex_init(&u->pending_lock);
     ls_mutex_init(&u->sync_lock);
-    u->queue = inotify_init1(IN_CLOEXEC | IN_NONBLOCK);
-    u->top_watch = u->queue >= 0 ? inotify_add_watch(u->queue, dir, TOP_EVENTS) : -1;
-    if (u->top_watch < 0) {
+    u->top_watch = -1;
+    if (ls_watch_open(&u->queue, NULL) != LS_OK ||
+        ls_watch_add(u->queue, dir, LS_WATCH_NO_EXTRA, &u->top_watch, NULL) != LS_OK) {
         go_blind(u, dir, errno);
     }
     u->pending.incomplete = sync_file_systems(u, NULL) != LS_OK; /* then the next sync tries */

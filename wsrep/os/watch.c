@@ -7,7 +7,7 @@
 #include <sys/ioctl.h>
 #include <unistd.h>
 
-#define EVENTS (IN_CREATE | IN_DELETE | IN_MOVED_FROM | IN_MOVED_TO | IN_MOVE_SELF)
+#define EVENTS (IN_CREATE | IN_DELETE | IN_MOVED_FROM | IN_MOVED_TO | IN_ONLYDIR)
 
 enum ls_rc ls_watch_open(int *fd, struct ls_error *err)
 {
@@ -15,9 +15,13 @@ enum ls_rc ls_watch_open(int *fd, struct ls_error *err)
     return *fd >= 0 ? LS_OK : ls_error_errno(err, errno, "cannot open an inotify instance");
 }
 
-enum ls_rc ls_watch_add(int fd, const char *path, int *directory, struct ls_error *err)
+enum ls_rc ls_watch_add(int fd, const char *path, enum ls_watch_extra extra, int *directory,
+                        struct ls_error *err)
 {
-    *directory = inotify_add_watch(fd, path, EVENTS | IN_ONLYDIR);
+    static const uint32_t more[] = {
+        [LS_WATCH_OWN_MOVE] = IN_MOVE_SELF, [LS_WATCH_WRITES] = IN_MODIFY | IN_CLOSE_WRITE};
+
+    *directory = inotify_add_watch(fd, path, EVENTS | more[extra]);
     if (*directory >= 0) {
         return LS_OK;
     }
@@ -45,6 +49,10 @@ static enum ls_watch_event event_of(uint32_t mask)
     case IN_DELETE:
     case IN_MOVED_FROM:
         return LS_WATCH_REMOVED;
+    case IN_MODIFY:
+        return LS_WATCH_WRITTEN;
+    case IN_CLOSE_WRITE:
+        return LS_WATCH_CLOSED;
     case IN_IGNORED:
         return LS_WATCH_ENDED;
     default:

@@ -179,7 +179,8 @@ static bool watch_schema(const char *name, bool is_new)
     int directory;
 
     snprintf(path, sizeof(path), "%s/%s", ls_symbols.data_dir, name);
-    const enum ls_rc rc = ls_watch_add(atomic_load(&queue), path, &directory, &err);
+    const enum ls_rc rc =
+        ls_watch_add(atomic_load(&queue), path, LS_WATCH_OWN_MOVE, &directory, &err);
     if (rc != LS_OK) {
         if (rc != LS_E_NOTFOUND) {
             give_up(&err);
@@ -203,7 +204,8 @@ static void watch_all(void)
     struct ls_file_list entries = {0};
 
     forget_schemas();
-    if (ls_watch_add(atomic_load(&queue), ls_symbols.data_dir, &state.root, &err) != LS_OK ||
+    if (ls_watch_add(atomic_load(&queue), ls_symbols.data_dir, LS_WATCH_OWN_MOVE, &state.root,
+                     &err) != LS_OK ||
         ls_file_list_dir(ls_symbols.data_dir, "", "", &entries, &err) != LS_OK) {
         give_up(&err);
     }
