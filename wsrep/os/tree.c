@@ -1,16 +1,30 @@
-/* Walks a directory tree by descriptors, so that no path has to be built. */
+/* See tree.h. */
 #include "wsrep/os/tree.h"
 
-#include <dirent.h>
 #include <errno.h>
-#include <fcntl.h>
-#include <ftw.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
-#include <unistd.h>
 
-#define REMOVE_DESCRIPTORS 16
+enum ls_rc ls_tree_traverse(const char *dir, int options, ls_tree_step *step, void *ctx,
+                            struct ls_error *err)
+{
+    char *roots[] = {(char *)(uintptr_t)dir, NULL};
+    FTS *tree = fts_open(roots, options | FTS_NOCHDIR, NULL);
+    enum ls_rc rc = LS_OK;
+
+    if (tree == NULL) {
+        return ls_error_errno(err, errno, "cannot read %s", dir);
+    }
+    for (FTSENT *e; rc == LS_OK && (e = fts_read(tree)) != NULL;) {
+        rc = step(ctx, tree, e, err);
+    }
+    if (rc == LS_OK && errno != 0) {
+        rc = ls_error_errno(err, errno, "cannot read %s", dir);
+    }
+    fts_close(tree);
+    return rc;
+}
 
 struct walk {
     unsigned max_depth;
@@ -18,42 +32,32 @@ struct walk {
     void *ctx;
 };
 
-/* NOLINTNEXTLINE(misc-no-recursion): max_depth bounds it */
-static void walk_dir(const struct walk *w, int parent, const char *name, unsigned depth)
+static enum ls_rc visit_one(void *ctx, FTS *tree, FTSENT *e, struct ls_error *err)
 {
-    int fd = openat(parent, name, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-    DIR *dir = fd >= 0 ? fdopendir(fd) : NULL;
-    struct stat st;
+    const struct walk *w = ctx;
 
-    if (dir == NULL) {
-        if (fd >= 0) {
-            close(fd);
-        }
-        return;
+    if (e->fts_level == 0 || (e->fts_info != FTS_D && e->fts_info != FTS_F)) {
+        return LS_OK;
     }
-    for (const struct dirent *d = readdir(dir); d != NULL; d = readdir(dir)) {
-        if (ls_tree_is_dots(d->d_name) || fstatat(fd, d->d_name, &st, 0) != 0 ||
-            !(S_ISDIR(st.st_mode) || S_ISREG(st.st_mode))) {
-            continue;
-        }
-        struct ls_tree_entry e = {
-            .name = d->d_name,
-            .depth = depth,
-            .is_dir = S_ISDIR(st.st_mode),
-            .size = (uint64_t)st.st_size,
-            .written_ms = (int64_t)st.st_mtim.tv_sec * 1000 + st.st_mtim.tv_nsec / 1000000,
-        };
-        if (w->visit(w->ctx, &e) && e.is_dir && depth < w->max_depth) {
-            walk_dir(w, fd, d->d_name, depth + 1);
-        }
+    const struct stat *st = e->fts_statp;
+    const struct ls_tree_entry entry = {
+        .name = e->fts_name,
+        .depth = (unsigned)e->fts_level - 1,
+        .is_dir = e->fts_info == FTS_D,
+        .size = (uint64_t)st->st_size,
+        .written_ms = (int64_t)st->st_mtim.tv_sec * 1000 + st->st_mtim.tv_nsec / 1000000,
+    };
+    if (!w->visit(w->ctx, &entry) || entry.depth >= w->max_depth) {
+        (void)fts_set(tree, e, FTS_SKIP);
     }
-    closedir(dir);
+    return LS_OK;
 }
 
 void ls_tree_walk(const char *dir, unsigned max_depth,
                   bool (*visit)(void *ctx, const struct ls_tree_entry *e), void *ctx)
 {
-    walk_dir(&(struct walk){max_depth, visit, ctx}, AT_FDCWD, dir, 0);
+    (void)ls_tree_traverse(dir, FTS_LOGICAL, visit_one, &(struct walk){max_depth, visit, ctx},
+                           NULL);
 }
 
 enum ls_tree_kind ls_tree_kind(const char *path)
@@ -101,18 +105,21 @@ enum ls_rc ls_tree_mode(const char *path, unsigned *mode, struct ls_error *err)
     return LS_OK;
 }
 
-static int remove_one(const char *path, const struct stat *st, int type, struct FTW *at)
+static enum ls_rc remove_one(void *top, FTS *tree, FTSENT *e, struct ls_error *err)
 {
-    return remove(path);
+    if (e->fts_info == FTS_D || remove(e->fts_path) == 0) {
+        return LS_OK;
+    }
+    return ls_error_set(err, LS_E_IO, "cannot remove %s: %s", (const char *)top, strerror(errno));
 }
 
 enum ls_rc ls_tree_remove(const char *path, struct ls_error *err)
 {
     struct stat st;
 
-    if ((lstat(path, &st) != 0 && errno == ENOENT) ||
-        nftw(path, remove_one, REMOVE_DESCRIPTORS, FTW_DEPTH | FTW_PHYS | FTW_MOUNT) == 0) {
+    if (lstat(path, &st) != 0 && errno == ENOENT) {
         return LS_OK;
     }
-    return ls_error_set(err, LS_E_IO, "cannot remove %s: %s", path, strerror(errno));
+    return ls_tree_traverse(path, FTS_PHYSICAL | FTS_XDEV, remove_one, (void *)(uintptr_t)path,
+                            err);
 }

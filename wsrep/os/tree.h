@@ -4,8 +4,15 @@
 
 #include "wsrep/base/error.h"
 
+#include <fts.h>
 #include <stdbool.h>
 #include <stdint.h>
+
+/* Passes each entry of fts(3) to step, the top included, until that fails. A directory comes twice:
+ * as FTS_D before its content, and as FTS_DP after it. options: those of fts_open(). */
+typedef enum ls_rc ls_tree_step(void *ctx, FTS *tree, FTSENT *e, struct ls_error *err);
+enum ls_rc ls_tree_traverse(const char *dir, int options, ls_tree_step *step, void *ctx,
+                            struct ls_error *err);
 
 struct ls_tree_entry {
     const char *name;

@@ -1,9 +1,10 @@
 /* See folder.h. */
 #include "plugin/ctl/os/folder.h"
 
+#include "wsrep/os/tree.h"
+
 #include <errno.h>
 #include <fcntl.h>
-#include <fts.h>
 #include <pwd.h>
 #include <stdint.h>
 #include <stdio.h>
@@ -18,30 +19,27 @@ static bool is_lost_and_found(const FTSENT *e)
     return e->fts_level == 1 && strcmp(e->fts_name, LS_FOLDER_LOST) == 0;
 }
 
-/* A directory comes twice: as FTS_D before its content, and as FTS_DP after it. */
+struct traversal {
+    step_fn *step;
+    void *ctx;
+};
+
+static enum ls_rc step_if_read(void *ctx, FTS *tree, FTSENT *e, struct ls_error *err)
+{
+    const struct traversal *t = ctx;
+
+    if (e->fts_info != FTS_DNR && e->fts_info != FTS_ERR && e->fts_info != FTS_NS) {
+        return t->step(t->ctx, e, err);
+    }
+    return e->fts_info == FTS_DNR && is_lost_and_found(e)
+               ? LS_OK
+               : ls_error_errno(err, e->fts_errno, "cannot read %s", e->fts_path);
+}
+
 static enum ls_rc traverse(const char *dir, step_fn *step, void *ctx, struct ls_error *err)
 {
-    char *roots[] = {(char *)(uintptr_t)dir, NULL};
-    FTS *tree = fts_open(roots, FTS_PHYSICAL | FTS_COMFOLLOW | FTS_NOCHDIR, NULL);
-    enum ls_rc rc = tree != NULL ? LS_OK : ls_error_errno(err, errno, "cannot read %s", dir);
-    const FTSENT *e;
-
-    while (rc == LS_OK && (e = fts_read(tree)) != NULL) {
-        bool failed = e->fts_info == FTS_DNR || e->fts_info == FTS_ERR || e->fts_info == FTS_NS;
-
-        if (e->fts_info == FTS_DNR && is_lost_and_found(e)) {
-            continue;
-        }
-        rc = failed ? ls_error_errno(err, e->fts_errno, "cannot read %s", e->fts_path)
-                    : step(ctx, e, err);
-    }
-    if (rc == LS_OK && errno != 0) {
-        rc = ls_error_errno(err, errno, "cannot read %s", dir);
-    }
-    if (tree != NULL) {
-        fts_close(tree);
-    }
-    return rc;
+    return ls_tree_traverse(dir, FTS_PHYSICAL | FTS_COMFOLLOW, step_if_read,
+                            &(struct traversal){step, ctx}, err);
 }
 
 struct walk {
