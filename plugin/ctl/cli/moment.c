@@ -65,15 +65,6 @@ static bool take_number(const char **at, int digits, int64_t *out)
     return *at > start;
 }
 
-static bool take_field(const char **at, int digits, int *out)
-{
-    int64_t value;
-    bool found = take_number(at, digits, &value);
-
-    *out = (int)value;
-    return found;
-}
-
 /* Any beginning of a unit's name, and "mins", "secs" and "hrs". */
 static int64_t take_unit(const char **at)
 {
@@ -113,39 +104,31 @@ static bool parse_age(const char *at, int64_t *age_s)
 
 static bool take_day(const char **at, int64_t now_s, struct ls_date *d)
 {
-    const char *start = *at;
-    struct ls_date day = {.hour = 12};
     int64_t noon_s;
 
     *d = ls_date_local(now_s);
     if (take(at, "yesterday")) {
-        day = (struct ls_date){.year = d->year, .month = d->month, .day = d->day, .hour = 12};
-        ls_date_to_unix(&day, &noon_s);
+        ls_date_to_unix(
+            &(struct ls_date){.year = d->year, .month = d->month, .day = d->day, .hour = 12},
+            &noon_s);
         *d = ls_date_utc(noon_s - DAY_S);
         return true;
     }
-    if (take_field(at, 4, &day.year) && day.year >= 1970 && (take(at, "-") || take(at, "/")) &&
-        take_field(at, 2, &day.month) && (take(at, "-") || take(at, "/")) &&
-        take_field(at, 2, &day.day)) {
-        *d = day;
+    if (ls_date_take(at, " %Y - %m - %d", d) || ls_date_take(at, " %Y / %m / %d", d)) {
         take(at, "T");
         return true;
     }
-    *at = start;
     return take(at, "today");
 }
 
 /* A fraction of a second is dropped: the log has none. */
 static bool take_clock(const char **at, struct ls_date *d)
 {
+    const bool has_minutes =
+        ls_date_take(at, " %H : %M : %S", d) || ls_date_take(at, " %H : %M", d);
     int64_t fraction;
 
-    if (!take_field(at, 2, &d->hour)) {
-        return false;
-    }
-    bool has_minutes = take(at, ":");
-    if ((has_minutes && !take_field(at, 2, &d->minute)) ||
-        (take(at, ":") && !take_field(at, 2, &d->second)) ||
+    if ((!has_minutes && !ls_date_take(at, " %H", d)) ||
         (take(at, ".") && !take_number(at, 9, &fraction))) {
         return false;
     }
@@ -161,16 +144,17 @@ static bool take_clock(const char **at, struct ls_date *d)
 static bool take_zone(const char **at, int *offset_s)
 {
     bool named = take(at, "Z") || take(at, "UTC") || take(at, "GMT");
-    int sign = take(at, "+") ? 1 : take(at, "-") ? -1 : 0, hours = 0, minutes = 0;
+    int sign = take(at, "+") ? 1 : take(at, "-") ? -1 : 0;
+    int64_t hours = 0, minutes = 0;
 
-    if (sign != 0 && !take_field(at, 2, &hours)) {
+    if (sign != 0 && !take_number(at, 2, &hours)) {
         return false;
     }
     if (sign != 0) {
         take(at, ":");
-        take_field(at, 2, &minutes);
+        take_number(at, 2, &minutes);
     }
-    *offset_s = sign * (hours * 3600 + minutes * 60);
+    *offset_s = sign * (int)(hours * 3600 + minutes * 60);
     return (named || sign != 0) && hours <= 14 && minutes < 60;
 }
 
@@ -212,7 +196,7 @@ enum ls_rc ls_moment_parse(const char *text, int64_t now_s, int64_t *out, struct
     d.hour = d.minute = d.second = d.offset_s = 0;
     bool valid = (has_day && is_end(&at)) || take_clock(&at, &d);
     bool local = is_end(&at);
-    if (!valid || (!local && !take_zone(&at, &d.offset_s)) || !is_end(&at) ||
+    if (!valid || d.year < 1970 || (!local && !take_zone(&at, &d.offset_s)) || !is_end(&at) ||
         !ls_date_to_unix(&d, out)) {
         return ls_error_set(err, LS_E_INVAL,
                             "'%.100s' is no time. Write it like 14:05, 2026-03-01 14:05:30+01:00 "
