@@ -6,14 +6,18 @@
 #include "plugin/ctl/cli/option_file.h"
 #include "plugin/ctl/cli/output.h"
 #include "wsrep/base/alloc.h"
+#include "wsrep/base/assert.h"
 #include "wsrep/base/options.h"
 #include "wsrep/base/text.h"
 
+#include <getopt.h>
+#include <limits.h>
 #include <stdlib.h>
 #include <string.h>
 
 #define MAX_DURATION_US 1e15
 #define MIN_ABBREVIATION 4
+#define OPTIONS_MAX 128 /* of one command */
 
 struct ls_ctl_common ls_ctl_common = {.timeout_us = 5000000};
 static bool help, version;
@@ -45,7 +49,7 @@ struct given {
 
 struct parser {
     char **argv;
-    int argc, at;
+    int argc;
     struct ls_ctl_invocation *out;
     struct given *given;
     size_t count;
@@ -189,17 +193,41 @@ static const struct ls_ctl_option *find_in(const struct ls_ctl_option *table, co
     return o;
 }
 
-static enum ls_ctl_exit unknown_option(const struct parser *p, const char *name)
+/* The options of a command, also in the two forms that getopt_long() takes. */
+struct syntax {
+    const struct ls_ctl_option *tables[LS_CTL_MAX_TABLES], *by_letter[UCHAR_MAX + 1];
+    struct option names[OPTIONS_MAX];
+    char letters[3 * OPTIONS_MAX];
+};
+
+static void describe(const struct ls_ctl_command *command, struct syntax *s)
 {
-    const struct ls_ctl_command *command = p->out->command;
-    const struct ls_ctl_option *tables[LS_CTL_MAX_TABLES];
+    struct option *name = s->names;
+    char *letter = stpcpy(s->letters, "-:"); /* operands come in their order; it prints nothing */
+
+    ls_ctl_option_tables(command, s->tables);
+    for (size_t t = 0; s->tables[t] != NULL; t++) {
+        for (const struct ls_ctl_option *o = s->tables[t]; o->name != NULL; o++) {
+            const bool needs_value = o->flag == NULL && !is_password(o);
+
+            *name++ = (struct option){
+                .name = o->name, .has_arg = needs_value ? required_argument : optional_argument};
+            LS_ASSERT(name < s->names + OPTIONS_MAX);
+            if (o->letter != '\0') {
+                s->by_letter[(unsigned char)o->letter] = o;
+                letter += sprintf(letter, needs_value ? "%c:" : "%c::", o->letter);
+            }
+        }
+    }
+}
+
+static enum ls_ctl_exit unknown_option(const struct ls_ctl_command *command, const struct syntax *s,
+                                       const char *name)
+{
     const char *nearest = NULL;
 
-    ls_ctl_option_tables(command, tables);
-    for (size_t t = 0; tables[t] != NULL; t++) {
-        for (const struct ls_ctl_option *o = tables[t]; o->name != NULL; o++) {
-            nearest = ls_text_nearer(name, nearest, o->name);
-        }
+    for (const struct option *o = s->names; o->name != NULL; o++) {
+        nearest = ls_text_nearer(name, nearest, o->name);
     }
     if (nearest != NULL) {
         return ls_ctl_fail(LS_CTL_USAGE, "Unknown option --%s. Did you mean --%s?", name, nearest);
@@ -212,59 +240,43 @@ static enum ls_ctl_exit unknown_option(const struct parser *p, const char *name)
                        command->name);
 }
 
-static enum ls_ctl_exit take(struct parser *p, const struct ls_ctl_option *o, const char *value)
+/* Takes the option in `word`, for which getopt_long() has returned `found`. That function accepts
+ * the start of a name, so the name is looked up again: "--forc" must not mean --force. */
+static enum ls_ctl_exit take_option(struct parser *p, const struct syntax *s, char *word, int found)
 {
-    if (value == NULL && o->flag == NULL && !is_password(o)) {
-        if (p->at + 1 == p->argc) {
-            return ls_ctl_fail(LS_CTL_USAGE, "--%s needs a value", o->name);
+    const struct ls_ctl_option *o = NULL;
+    const char *value = optarg;
+
+    if (word[1] == '-') {
+        const size_t size = strcspn(word, "=");
+        LS_AUTO char *name = ls_ctl_format("%.*s", (int)size - 2, word + 2);
+
+        value = word[size] == '=' ? word + size + 1 : value; /* also of "--skip-ssl=0" */
+        for (size_t t = 0; s->tables[t] != NULL && o == NULL; t++) {
+            o = find_in(s->tables[t], name, &value, find_exact);
         }
-        value = p->argv[++p->at];
+        if (o == NULL) {
+            return unknown_option(p->out->command, s, name);
+        }
+    } else {
+        const bool asks_help = strcmp(word, "-h") == 0 && word == p->argv[p->argc - 1];
+
+        o = s->by_letter[asks_help ? '?' : (unsigned char)word[1]];
+        if (o == NULL || (o->flag != NULL && word[2] != '\0')) {
+            return ls_ctl_fail(LS_CTL_USAGE, "Unknown option %s. See 'lockstepctl --help'", word);
+        }
+    }
+    if (found == ':' && o->flag == NULL) {
+        return ls_ctl_fail(LS_CTL_USAGE, "--%s needs a value", o->name);
     }
     if (value != NULL && is_password(o)) { /* hides it from ps */
-        char *word = p->argv[p->at], *secret = word + (value - word);
+        char *secret = word + (value - word);
 
         value = ls_ctl_format("%s", secret);
         memset(secret, 'x', strlen(secret));
     }
     p->given[p->count++] = (struct given){o, value};
     return LS_CTL_OK;
-}
-
-static enum ls_ctl_exit take_long(struct parser *p, const char *word)
-{
-    const struct ls_ctl_option *tables[LS_CTL_MAX_TABLES], *o = NULL;
-    size_t size = strcspn(word, "=");
-    const char *value = word[size] == '=' ? word + size + 1 : NULL;
-    LS_AUTO char *name = ls_ctl_format("%.*s", (int)size, word);
-    enum ls_ctl_exit code;
-
-    for (char *c = name; (c = strchr(c, '_')) != NULL;) {
-        *c = '-';
-    }
-    ls_ctl_option_tables(p->out->command, tables);
-    for (size_t t = 0; tables[t] != NULL && o == NULL; t++) {
-        o = find_in(tables[t], name, &value, find_exact);
-    }
-    code = o != NULL ? take(p, o, value) : unknown_option(p, name);
-    return code;
-}
-
-static enum ls_ctl_exit take_short(struct parser *p, const char *word)
-{
-    const struct ls_ctl_option *tables[LS_CTL_MAX_TABLES];
-
-    if (strcmp(word, "h") == 0 && p->at + 1 == p->argc) { /* no host follows */
-        word = "?";
-    }
-    ls_ctl_option_tables(p->out->command, tables);
-    for (size_t t = 0; tables[t] != NULL; t++) {
-        for (const struct ls_ctl_option *o = tables[t]; o->name != NULL; o++) {
-            if (o->letter == word[0] && (o->flag == NULL || word[1] == '\0')) {
-                return take(p, o, word[1] != '\0' ? word + 1 : NULL);
-            }
-        }
-    }
-    return ls_ctl_fail(LS_CTL_USAGE, "Unknown option -%s. See 'lockstepctl --help'", word);
 }
 
 static enum ls_ctl_exit take_command_word(struct ls_ctl_invocation *out, const char *word)
@@ -308,18 +320,26 @@ static bool take_subcommand(struct ls_ctl_invocation *out, const char *word)
     return false;
 }
 
+/* Each word of a command's name changes the options that may follow. */
 static enum ls_ctl_exit take_words(struct parser *p)
 {
     enum ls_ctl_exit code = LS_CTL_OK;
-    bool options = true;
 
-    for (p->at = 1; p->at < p->argc && code == LS_CTL_OK; p->at++) {
-        const char *word = p->argv[p->at];
+    for (bool options = true; optind < p->argc && code == LS_CTL_OK;) {
+        char *word = p->argv[optind];
+        struct syntax s = {0};
 
-        if (options && strcmp(word, "--") == 0) {
+        for (char *c = word; options && strncmp(word, "--", 2) == 0 && *c != '\0' && *c != '=';
+             c++) {
+            *c = (char)(*c == '_' ? '-' : *c);
+        }
+        describe(p->out->command, &s);
+        const int found = options ? getopt_long(p->argc, p->argv, s.letters, s.names, NULL) : 1;
+        optind += !options;
+        if (found == -1) { /* "--" */
             options = false;
-        } else if (options && word[0] == '-' && word[1] != '\0') {
-            code = word[1] == '-' ? take_long(p, word + 2) : take_short(p, word + 1);
+        } else if (found != 1) {
+            code = take_option(p, &s, word, found);
         } else if (p->out->command == NULL) {
             code = take_command_word(p->out, word);
         } else if (!options || p->out->arguments.count > 0 || !take_subcommand(p->out, word)) {
