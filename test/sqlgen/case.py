@@ -18,6 +18,8 @@ OUTSIDE = "_outside"  # ends the names of tables of other engines than InnoDB
 COUNTER = "counter"  # the value of an effect that adds 1 to a row's column v
 PARENTS = "book_parents"  # the table whose ids a burst reads with LAST_INSERT_ID()
 UNLOGGED = "book_unlogged"  # one node writes it, with sql_log_bin=0
+PROBE = "probe"  # each node commits a row to it after a fault
+BINLOG_RUN = 20  # so many seeds in a row agree on log_bin, because a change takes a new cluster
 NEXT = ";\n"  # stands between the statements of a burst
 BULK_ROWS = 3  # the numbers in one round of a bulk
 
@@ -54,7 +56,8 @@ class Step:
     portable: bool = False  # it can give the same result on all nodes, so a refusal as unsafe is false
     # in place of a statement, and after the steps before it: kill NODE..., power NODE..., start, none;
     # for the replica: follow NODE, or pause; for tmpdir: fill NODE..., or free; for the source: feed;
-    # while nodes are down: age, expire, remove, or set OPTION=VALUE; for the oracle: compare NUMBER
+    # while nodes are down: age, expire, remove, or set OPTION=VALUE; for the oracle: compare NUMBER, or probe;
+    # for a running server: protect FILE NODE..., starve NODE..., or mend SECONDS
     fault: str = ""
     burst: Optional[Burst] = None
 

@@ -7,6 +7,7 @@ from .node import Node
 
 # The limits that a seed draws are not meant for the connections that set it up and check it.
 NO_LIMITS = ("SET max_statement_time = 0, lock_wait_timeout = 86400, innodb_lock_wait_timeout = 50, "
+             "sql_safe_updates = 0, max_join_size = 18446744073709551615, group_concat_max_len = 1 << 20, "
              "max_session_mem_used = 1 << 40 /*M!110500 , max_tmp_session_space_usage = 1 << 40 */")
 
 

@@ -8,6 +8,7 @@ import pymysql
 from . import restore
 from .cluster import Cluster, CommandFailed
 from .conditions import NEED_BINLOG, Conditions
+from .hindrances import Hindrances
 from .logs import Logs
 from .node import Node, query
 from .oracle import Finding, Oracle
@@ -23,6 +24,7 @@ class Faults:
         self.cluster, self.conditions, self.oracle = cluster, conditions, oracle
         self.down: list[str] = []
         self.differences: list[Finding] = []  # of the first comparison between the steps that had any
+        self.hindrances = Hindrances(cluster)
         self.options = conditions.start_options()
         self.logs = Logs(cluster, conditions, oracle) if NEED_BINLOG & set(conditions.drawn) else None
         self.replica = Replica(cluster, conditions, oracle, self.logs) if "replica" in conditions else None
@@ -78,6 +80,8 @@ class Faults:
         elif verb in ("fill", "free"):
             time.sleep(SHORTAGE if verb == "free" else 0)
             self.cluster.command(fault)
+        elif verb in ("protect", "starve", "mend", "probe"):
+            self.hinder(verb, numbers)
         elif verb == "feed":
             self.source.feed()
         elif verb in ("age", "expire", "remove", "set"):
@@ -89,6 +93,19 @@ class Faults:
                 self.logs.crashed(self.victims(), is_power_cut=verb == "power")
             if self.replica:
                 self.replica.crashed(self.victims())
+
+    def hinder(self, verb: str, words: list[str]) -> None:
+        if verb == "protect":
+            for number in words[1:]:
+                self.hindrances.protect(words[0], int(number))
+        elif verb == "starve":
+            for number in words:
+                self.hindrances.starve(int(number))
+        else:
+            time.sleep(float(words[0]) if words else 0)
+            self.hindrances.mend()
+        if verb == "probe":
+            self.hindrances.probe()
 
     def victims(self) -> set[int]:
         return {int(number) - 1 for number in self.down}
@@ -122,6 +139,7 @@ class Faults:
         """Brings all nodes back, and waits for the source and for running events. Returns the source's findings."""
         if "shortage" in self.conditions:  # a shrunk case may lack that step
             self.cluster.command("free")
+        self.hindrances.mend()
         self.start()
         findings = self.source.check() if self.source else []
         for node in self.cluster.nodes:

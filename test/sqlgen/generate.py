@@ -6,14 +6,13 @@ from dataclasses import replace
 
 from . import accounts, collisions, conditions, ddl, dml, episodes, migrations, schema, sessions
 from .actor import FAMILIES, HOT, PERMANENT, Actor
-from .case import DATABASE, Case
+from .case import BINLOG_RUN, DATABASE, Case
 
 FAMILY_MODULES = (accounts, collisions, ddl, dml, migrations, sessions)  # importing them fills FAMILIES
 MODIFIERS = ("savepoints", "prepared", "set_statement", "ddl_waits", "ddl_options", "shadowing", "account_limits")
 FEATURES = sorted({*schema.FEATURES, *MODIFIERS, *sessions.SETTINGS, *filter(None, (entry[1] for entry in FAMILIES))}
                   - {"collisions", *collisions.AREAS})  # only the module workloads creates their tables
 COMMON = ("transactions", "streaming", "auto_increment")  # most other features need one of these to show a fault
-BINLOG_RUN = 20  # so many seeds in a row agree on log_bin, because a change takes a new cluster
 
 
 def choose_features(rng):

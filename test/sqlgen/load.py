@@ -11,6 +11,7 @@ from pymysql.constants import CLIENT, SERVER_STATUS
 
 from . import connector, rounds
 from .case import ACCOUNT_PREFIX, DATABASE, OTHER_DATABASE, PASSWORD, Step
+from .hindrances import RECOVERY
 from .node import DISCONNECTED, error_of, query
 
 PATIENCE = 0.3  # seconds after which a statement counts as blocked, and other sessions go on
@@ -194,7 +195,7 @@ class Load:
         """Returns False if the statements before a comparison do not end."""
         for step in self.case.steps:
             if step.fault:
-                if not self.catch_up(timeout if step.is_comparison() else CATCH_UP) and step.is_comparison():
+                if not self.await_steps_before(step, timeout):
                     return False
                 on_fault(step.fault)
                 self.last_progress = time.monotonic()
@@ -206,6 +207,13 @@ class Load:
             if step.wait:
                 self.await_session(session)
         return True
+
+    def await_steps_before(self, step: Step, timeout: float) -> bool:
+        """Returns False if they must have ended, and have not."""
+        if step.fault == "probe":
+            with self.progress:
+                return self.progress.wait_for(lambda: all(each.ended == each.given for each in self.sessions), RECOVERY)
+        return self.catch_up(timeout if step.is_comparison() else CATCH_UP) or not step.is_comparison()
 
     def await_session(self, session):
         with self.progress:

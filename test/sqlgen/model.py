@@ -76,7 +76,8 @@ class Model:
             self.undone[step.tag] = outcome
         for table, item, value in step.effects:
             is_row = isinstance(item, int)
-            has_matched = not is_row or outcome.rows or outcome.error or not outcome.has_ended
+            has_matched = (not is_row or step.control == "implicit" or outcome.rows or outcome.error
+                           or not outcome.has_ended)
             if value == COUNTER:
                 self.counters[table, item][0] += bool(has_matched and fate == YES)
                 self.counters[table, item][1] += bool(has_matched and fate != NO)

@@ -10,6 +10,7 @@ from . import known, load
 from .cluster import CommandFailed
 from .conditions import Conditions
 from .faults import Faults
+from .hindrances import NoCommit
 from .oracle import FATAL, Finding, Oracle, idle_nodes
 from .shrink import Shrinker
 
@@ -60,6 +61,8 @@ class Runner:
                 has_ended = True
         except CommandFailed as failure:
             findings = [*oracle.casualties(), Finding("down", f"{failure.command.split()[0]} fails", str(failure))]
+        except NoCommit as failure:
+            findings = list(oracle.casualties()) or [oracle.hang(work.history(), str(failure))]
         except pymysql.Error as exception:
             if load.error_of(exception)[0] not in (*load.DISCONNECTED, CANNOT_CONNECT) and not oracle.is_broken():
                 self.logs = oracle.logs()

@@ -6,8 +6,8 @@ from dataclasses import replace
 
 from . import collisions, conditions, episodes, everyday
 from .actor import Actor
-from .case import Case, Step
-from .generate import BINLOG_RUN, choose_features, prepare, script
+from .case import BINLOG_RUN, Case, Step
+from .generate import choose_features, prepare, script
 
 NODES = 3
 SESSIONS_PER_NODE = 3
