@@ -41,7 +41,7 @@ void ls_fill_set_free(struct ls_fill_set *set);
 
 #define LS_FILLS_SENT_MAX 1024
 
-/* Encodes fills as the unordered data of their write-set, which older releases pass over: the four
+/* Encodes fills as the unordered data of their write-set: the four
  * bytes "fill", and then each table and value. Returns the bytes, for free(). */
 void *ls_fill_set_encode(const struct ls_fill_set *set, size_t *size);
 /* Whether a write-set's unordered data, which may be any bytes, are encoded fills. */

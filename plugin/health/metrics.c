@@ -41,7 +41,7 @@ static const struct row {
     {"lockstep_majority_heard", "gauge", "lockstep_majority_heard", ON_OFF,
      "1 if a quorum has answered recently; writes are blocked while it is 0."},
     {"lockstep_expected_size", "gauge", "lockstep_expected_size", NUMBER,
-     "Members and missing nodes; absent below cluster format 4."},
+     "Members and missing nodes."},
     {"lockstep_members_stale", "gauge", "lockstep_members_stale", ON_OFF,
      "1 if this node cannot know the current membership, and shows the last known one."},
     {"lockstep_other_component", "gauge", "lockstep_other_component", ON_OFF,

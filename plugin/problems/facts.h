@@ -38,7 +38,7 @@ double ls_facts_lag_s(const struct ls_facts *f);
 
 /* In a primary component, and a quorum answers it. */
 bool ls_facts_has_quorum(const struct ls_facts *f);
-/* It stores a fence, or shows the effects of one: Galera and older releases store none. */
+/* It stores a fence, or shows the effects of one: Galera stores none. */
 bool ls_facts_is_fenced(const struct ls_facts *f);
 /* The account that has fenced it; "" if that is not known. */
 const char *ls_facts_fenced_by(const struct ls_facts *f);

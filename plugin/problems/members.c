@@ -181,17 +181,9 @@ void ls_problems_of_members(struct ls_problems *p, const struct ls_facts *f, con
     }
 }
 
-/* Under release 0.5.0, which names none, the leader is the writer. */
-static const char *writer_of(const struct ls_facts *f)
-{
-    const char *named = f->get(f->ctx, "lockstep_writer_name");
-
-    return named != NULL ? named : ls_facts_text(f, "lockstep_leader");
-}
-
 json_t *ls_problems_all_well(const struct ls_facts *f, const json_t *rows)
 {
-    const char *limit = ls_missing_limit(f), *writer = writer_of(f);
+    const char *limit = ls_missing_limit(f), *writer = ls_facts_text(f, "lockstep_writer_name");
     size_t may_fail = count_voters(rows).may_fail;
     const char *noun = "node";
     char failures[40];

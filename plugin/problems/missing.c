@@ -20,9 +20,8 @@ const char *ls_missing_limit(const struct ls_facts *f)
         return NULL;
     }
     return ls_facts_is(f, "wsrep_provider_name", "Galera") ? "Galera does not remember its members"
-           : ls_facts_has(f, "lockstep_version")
-               ? "the cluster remembers its members only from format 4 on"
-               : "the status plugin is not loaded";
+           : ls_facts_has(f, "lockstep_version")           ? "this node has not joined a cluster"
+                                                           : "the status plugin is not loaded";
 }
 
 const char *ls_missing_source(const struct ls_facts *f)
@@ -446,7 +445,7 @@ static void check_unused_entries(struct ls_problems *p, const struct ls_facts *f
         ls_problems_detail(
             p,
             "%s. If you have removed them, you can leave the setting as it is. Otherwise they have "
-            "not joined yet, or have been down since the cluster format was raised",
+            "not joined yet",
             entries);
     }
     json_decref(rows);

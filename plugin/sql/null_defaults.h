@@ -6,9 +6,6 @@
 
 #include <stddef.h>
 
-/* The first format in which the hashes that nodes exchange do so too. */
-#define LS_FORMAT_NULL_DEFAULTS 7
-
 /* Shortens a text of SHOW CREATE TABLE, which has a NUL behind it, and returns its new length. */
 size_t ls_null_defaults_remove(char *text, size_t len);
 

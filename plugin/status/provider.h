@@ -8,16 +8,15 @@
 /* As lockstep_status_fn and lockstep_variables_fn; -1 also while no provider of ours is loaded. */
 int status_each_value(void (*fn)(void *ctx, const char *name, const char *value), void *ctx);
 int status_each_variable(void (*fn)(void *ctx, const char *name, const char *value), void *ctx);
-/* The values of LOCKSTEP_MORE_STATUS_SYMBOL; -1 with an older provider too. */
+/* The values of LOCKSTEP_MORE_STATUS_SYMBOL. */
 int status_each_further_value(void (*fn)(void *ctx, const char *name, const char *value),
                               void *ctx);
-/* As lockstep_rows_fn, lockstep_health_port_fn and lockstep_proxy_check_fn; -1 with an older
- * provider too. */
+/* As lockstep_rows_fn, lockstep_health_port_fn and lockstep_proxy_check_fn. */
 int status_each_row(enum lockstep_rows which,
                     void (*fn)(void *ctx, const char *name, const char *value), void *ctx);
 int status_announce_health_port(unsigned port);
 /* Tells the provider that a proxy has checked /writer. Also passes the proxies' addresses on, as
- * lockstep_proxies_fn, if the provider takes them. */
+ * lockstep_proxies_fn. */
 int status_note_proxy_check(const char *addresses);
 
 #endif

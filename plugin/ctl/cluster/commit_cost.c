@@ -133,10 +133,7 @@ struct ls_cost ls_cost_of_lockstep(const struct ls_ctl_node *n)
 
     cost.log_syncs = !ls_doctor_option_is(n, "log.sync", "none");
     cost.innodb_syncs = cost.innodb_syncs && !ls_ctl_status_is(n, "lockstep_single_sync", "ON");
-    cost.lease =
-        ls_doctor_option_is(n, "read.mode", "lease") ||
-        (!ls_doctor_option_is(n, "read.mode", "quorum") &&
-         ls_ctl_status_number(n, "lockstep_format", LS_FORMAT_READERS) >= LS_FORMAT_READERS);
+    cost.lease = !ls_doctor_option_is(n, "read.mode", "quorum");
     cost.round_trip_ms = measured_round_trip(n);
     cost.sync_ms = ls_doctor_number(n->status, "lockstep_log_sync_ms", UNKNOWN);
     if (!cost.log_syncs && ls_cost_syncs(&cost) > 0) {

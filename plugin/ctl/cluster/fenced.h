@@ -9,7 +9,7 @@
 bool ls_ctl_stored_fence(const struct ls_ctl_node *n, struct ls_fence *out);
 /* wsrep_reject_queries is on: all that shows of a fence under Galera. */
 bool ls_ctl_rejects_queries(const struct ls_ctl_node *n);
-/* It stores a fence, or shows the effects of one: Galera and older releases store none. */
+/* It stores a fence, or shows the effects of one: Galera stores none. */
 bool ls_ctl_is_fenced(const struct ls_ctl_node *n);
 /* Leaves this account's name on the node, or removes it; see LS_FENCE_VARIABLE. */
 bool ls_ctl_mark_fence(struct ls_ctl_node *n, bool fenced);

@@ -11,12 +11,11 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define FIRST_FORMAT 5 /* of the first release that has the option */
 #define REPLACE_TRIES 3
 
 bool ls_ctl_has_jobs(const struct ls_ctl_node *n)
 {
-    return ls_ctl_status_number(n, "lockstep_format_supported", 0) >= FIRST_FORMAT;
+    return ls_ctl_status(n, "lockstep_version")[0] != '\0';
 }
 
 /* The job's own fields as they are posted, for free(); "" for NULL. */
@@ -41,15 +40,14 @@ bool ls_ctl_job_fits(const json_t *data)
 
 static bool post(struct ls_ctl_node *n, const char *name, const json_t *data, int64_t replaced)
 {
-    bool may_have = n->provider == LS_CTL_LOCKSTEP && (!n->has_plugin || ls_ctl_has_jobs(n));
+    bool may_have = n->provider == LS_CTL_LOCKSTEP;
     LS_AUTO_BUF struct ls_ctl_buf value = {0};
 
     if (!may_have || !ls_ctl_job_fits(data)) {
         n->error_number = 0;
         snprintf(n->error, sizeof(n->error), "%s",
                  may_have ? "the status of the job is too long"
-                          : "its provider is Galera or an older Lockstep, which keep no status of "
-                            "jobs");
+                          : "its provider is Galera, which keeps no status of jobs");
         return false;
     }
     LS_AUTO char *text = text_of(data);

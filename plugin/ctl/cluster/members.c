@@ -184,12 +184,9 @@ void ls_ctl_members_free(struct ls_ctl_members *all)
     *all = (struct ls_ctl_members){0};
 }
 
-/* Up to release 0.5.0 that is the leader. */
 const char *ls_ctl_writer_name(const struct ls_ctl_node *n)
 {
-    return ls_ctl_status(n, json_object_get(n->status, "lockstep_writer_name") != NULL
-                                ? "lockstep_writer_name"
-                                : "lockstep_leader");
+    return ls_ctl_status(n, "lockstep_writer_name");
 }
 
 bool ls_ctl_is_replica(const struct ls_ctl_node *n)

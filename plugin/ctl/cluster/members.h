@@ -39,7 +39,7 @@ void ls_ctl_members_free(struct ls_ctl_members *all);
     for (const struct ls_ctl_member *(m) = (all)->at; (m) < (all)->at + (all)->count; (m)++)
 
 /* For output and plugin/problems: an array with an object for each member, in the order of the
- * view; for json_decref(). The objects are the node's lockstep_member_row_NN. An older release or
+ * view; for json_decref(). The objects are the node's lockstep_member_row_NN.
  * Galera gives fewer fields, but always: "address" (for SQL; "" if there is none), "self" on the
  * node's own, and the "role" of an arbitrator. */
 json_t *ls_ctl_members(const struct ls_ctl_node *n);

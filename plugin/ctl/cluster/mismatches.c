@@ -1,4 +1,4 @@
-/* Asks every node, because one of an older release forgets them when it restarts. */
+/* Collects the mismatches from every node, because one that was away may lack some. */
 #include "plugin/ctl/cluster/mismatches.h"
 
 #include <inttypes.h>

@@ -1,6 +1,7 @@
 /* Queries on one server, each under a deadline, and its status and variables. */
 #include "plugin/ctl/cluster/node.h"
 
+#include "gcomm/core/config.h"
 #include "gcomm/options/option_table.h"
 #include "plugin/ctl/cli/interrupt.h"
 #include "plugin/ctl/cli/option_file.h"
@@ -304,6 +305,23 @@ static bool open_session(struct ls_ctl_node *n)
     }
 }
 
+/* Commands that change a cluster rest on what every format that this release speaks has. */
+static bool check_format(struct ls_ctl_node *n)
+{
+    const int64_t format = ls_ctl_status_number(n, "lockstep_format", 0);
+
+    if (ls_ctl_common.only_reads || format == 0 || format >= LS_FORMAT_OTHER_ENGINES) {
+        return true;
+    }
+    ls_ctl_disconnect(n);
+    n->error_number = CR_VERSION_ERROR;
+    snprintf(n->error, sizeof(n->error),
+             "its cluster format is %" PRId64 ", and this lockstepctl needs %d. Use the node's "
+             "own lockstepctl",
+             format, LS_FORMAT_OTHER_ENGINES);
+    return false;
+}
+
 bool ls_ctl_connect(struct ls_ctl_node *n)
 {
     ls_ctl_disconnect(n);
@@ -327,7 +345,7 @@ bool ls_ctl_connect(struct ls_ctl_node *n)
     if (ls_ctl_variable(n, "wsrep_node_name")[0] != '\0') {
         ls_text_copy(n->name, sizeof(n->name), ls_ctl_variable(n, "wsrep_node_name"));
     }
-    return true;
+    return check_format(n);
 }
 
 const char *ls_ctl_status(const struct ls_ctl_node *n, const char *name)

@@ -17,7 +17,7 @@ static struct ls_ctl_members expected_by(const struct ls_ctl_node *n)
 
 bool ls_restart_takes_turns(const struct ls_ctl_node *n)
 {
-    return ls_ctl_status_number(n, "lockstep_format", 0) >= LS_FORMAT_PLAN && !ls_ctl_is_replica(n);
+    return ls_ctl_status_number(n, "lockstep_format", 0) > 0 && !ls_ctl_is_replica(n);
 }
 
 enum ls_restart_turn ls_restart_turn(const struct ls_ctl_node *n, char **why)

@@ -12,7 +12,7 @@ enum ls_restart_turn {
     LS_TURN_USED, /* ours, and the server has been restarted since it took the turn */
 };
 
-/* False for a replica, which needs none, and for a cluster of an older format. */
+/* False for a replica, which needs none, and for a node that shows no status of Lockstep. */
 bool ls_restart_takes_turns(const struct ls_ctl_node *n);
 /* With LS_TURN_OTHERS, *why says for whom we wait, for free(). why may be NULL. */
 enum ls_restart_turn ls_restart_turn(const struct ls_ctl_node *n, char **why);

@@ -17,7 +17,7 @@ static int64_t seqno_of(const json_t *commit)
     return ls_ctl_json_number(commit, "seqno", 0);
 }
 
-/* Without the status plugin, or with an older provider, a node shows nothing. */
+/* Without the status plugin, a node shows nothing. */
 static enum ls_ctl_exit open_cluster(struct ls_ctl_cluster *c)
 {
     bool knows = false;
@@ -28,9 +28,8 @@ static enum ls_ctl_exit open_cluster(struct ls_ctl_cluster *c)
         knows = knows || ls_ctl_status_number(n, "lockstep_discarded_count", -1) >= 0;
     }
     return knows ? LS_CTL_OK
-                 : ls_ctl_fail(LS_CTL_FAILED,
-                               "No node shows lockstep_discarded_count. It needs Lockstep 0.6.0 or "
-                               "later, and the status plugin");
+                 : ls_ctl_fail(LS_CTL_FAILED, "No node shows lockstep_discarded_count. It needs "
+                                              "Lockstep and the status plugin");
 }
 
 static void print_commit(const json_t *commit)

@@ -179,11 +179,8 @@ static enum ls_ctl_exit change_roles(const struct ls_ctl_cluster *c)
 {
     const struct ls_ctl_node *n = c->nodes[0];
 
-    if (ls_ctl_status_number(n, "lockstep_format", 0) < LS_FORMAT_REPLICAS) {
-        return ls_ctl_fail(LS_CTL_REFUSED,
-                           "Replicas need Lockstep with its status plugin, and cluster format %d. "
-                           "See 'lockstepctl upgrade-format'",
-                           LS_FORMAT_REPLICAS);
+    if (ls_ctl_status_number(n, "lockstep_format", 0) == 0) {
+        return ls_ctl_fail(LS_CTL_REFUSED, "Replicas need Lockstep with its status plugin");
     }
     if (!ls_ctl_has_quorum(n)) {
         return ls_ctl_fail(LS_CTL_REFUSED, "%s has no quorum. See 'lockstepctl status'", n->name);
@@ -229,8 +226,8 @@ const struct ls_ctl_command ls_ctl_role_command = {
         "With both options the nodes exchange their roles, and the replica gets its vote first. "
         "Repeat the command if it is interrupted.\n\n"
         "The cluster records the roles, so `node.role` need not be changed. A replica must be "
-        "`Synced` and have caught up, and a `Synced` voter must remain. The command needs cluster "
-        "format 5 and the `SUPER` privilege.",
+        "`Synced` and have caught up, and a `Synced` voter must remain. The command needs "
+        "the `SUPER` privilege.",
     .options = options,
     .flags = LS_CTL_CONNECTS | LS_CTL_CHANGES,
     .run = run,

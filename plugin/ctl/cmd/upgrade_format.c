@@ -41,21 +41,12 @@ static enum ls_ctl_exit check_node(const struct ls_ctl_node *n)
                            "%s has no status plugin. Run INSTALL SONAME 'lockstep_status'",
                            n->name);
     }
-    if (ls_ctl_status(n, "lockstep_format_supported")[0] == '\0') {
-        return ls_ctl_fail(
-            LS_CTL_REFUSED,
-            "%s runs a release with only one format. Upgrade and restart every node first",
-            n->name);
-    }
     int64_t supported = ls_ctl_status_number(n, "lockstep_format_supported", 0);
     if (supported < LS_RECORD_FORMAT) {
-        ls_ctl_warn("%s runs a release that supports only format %" PRId64 ", and the newest is %d",
-                    n->name, supported, LS_RECORD_FORMAT);
-        if (ls_ctl_status_number(n, "lockstep_format", 0) >= supported) {
-            return ls_ctl_fail(LS_CTL_REFUSED,
-                               "%s cannot raise the format. Upgrade and restart every node first",
-                               n->name);
-        }
+        return ls_ctl_fail(LS_CTL_REFUSED,
+                           "%s cannot raise the format: its release supports only format %" PRId64
+                           ", and the newest is %d. Upgrade and restart every node first",
+                           n->name, supported, LS_RECORD_FORMAT);
     }
     if (!ls_ctl_has_quorum(n)) {
         return ls_ctl_fail(LS_CTL_REFUSED, "%s has no quorum. See 'lockstepctl status'", n->name);
@@ -70,8 +61,8 @@ static void warn_of_absent(struct ls_ctl_node *n, json_t *unchecked)
     json_auto_t *absent = ls_ctl_absent(&(struct ls_ctl_cluster){.nodes = &n, .count = 1}, true);
 
     LS_EACH_JSON (node, absent) {
-        ls_ctl_warn("%s is missing, so its release is not checked. Start it first: once the format "
-                    "is raised, it is no longer reported as missing, and must be upgraded to join",
+        ls_ctl_warn("%s is missing, so its release is not checked. Once the format is raised, it "
+                    "must be upgraded to join",
                     ls_ctl_json_get(node, "name"));
         json_array_append(unchecked, json_object_get(node, "name"));
     }
@@ -146,9 +137,8 @@ const struct ls_ctl_command ls_ctl_upgrade_format_command = {
     .summary = "Raise the cluster format after an upgrade",
     .description =
         "Raises it to the newest that the node supports, and refuses if a member is too old or not "
-        "connected. A node that "
-        "has stopped or crashed is no member: it gets a warning if it is in "
-        "`wsrep_cluster_address`. This cannot be undone. It needs the `SUPER` privilege.",
+        "connected. A missing node gets a warning. This cannot be undone. It needs the `SUPER` "
+        "privilege.",
     .flags = LS_CTL_CONNECTS | LS_CTL_CHANGES,
     .run = run,
 };

@@ -24,7 +24,7 @@ struct ls_invitation {
     bool arbitrator;
     int64_t expires_s;                        /* Unix time */
     struct ls_address inviter;                /* where it listens for joiners */
-    uint8_t fingerprint[LS_X509_DIGEST_SIZE]; /* of the inviter's CA's key, or of its root */
+    uint8_t fingerprint[LS_X509_DIGEST_SIZE]; /* of the key of the inviter's CA */
     uint8_t secret[LS_SETUP_SECRET_SIZE];
 };
 
@@ -45,7 +45,7 @@ struct ls_enrol_request {
 };
 
 /* Asks for the set-up of the backups, in place of the answer's chain. Only the machine that has
- * redeemed the invitation gets it. Release 0.5.0 ignores the word. */
+ * redeemed the invitation gets it. */
 #define LS_ENROL_WANTS_BACKUPS "backups"
 
 enum ls_enrol_result {
@@ -62,7 +62,7 @@ struct ls_enrol_answer {
     char reason[512]; /* for USED, the node that has used it */
     /* The rest only with LS_ENROL_OK. */
     char cluster[LS_SETUP_NAME_SIZE];
-    char needs[512];   /* see join_requirements.h; empty from release 0.2.0 */
+    char needs[512];   /* see join_requirements.h */
     char series[16];   /* of MariaDB: "10.11" */
     uint8_t name_case; /* lower_case_table_names */
     bool reached;      /* the probe has succeeded */

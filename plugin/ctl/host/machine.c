@@ -32,7 +32,7 @@ const struct ls_ctl_option ls_setup_option_table[] = {
      .text = &O.site},
     {"replica", NULL,
      "For `join`: make this node a replica (`node.role`), which serves reads but never votes or "
-     "takes a write. It needs cluster format 5.",
+     "takes a write.",
      .flag = &O.replica},
     {"health-port", "PORT",
      "The port of the health endpoint and the live page; HAProxy's agent-check gets the next one. "

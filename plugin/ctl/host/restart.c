@@ -274,7 +274,7 @@ static enum ls_ctl_exit restart_running(struct ls_ctl_node *n, const struct ls_r
     }
     LS_TRY(r->before_stop == NULL ? try_option_files() : LS_CTL_OK);
     if (!ls_restart_takes_turns(n) && !ls_ctl_status_is(n, "lockstep_role", "replica")) {
-        ls_ctl_warn("Nodes take turns only from cluster format 5 on, and with the status plugin. "
+        ls_ctl_warn("Nodes take turns only with the status plugin. "
                     "Run this command on one node after the other");
     }
     enum ls_ctl_exit code = await_turn(n, r);

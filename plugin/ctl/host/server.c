@@ -159,8 +159,7 @@ static enum ls_rc verify_place(const struct ls_ctl_node *n, struct ls_error *err
     }
     if (ls_setup_options.site != NULL && strcasecmp(site, ls_setup_options.site) != 0) {
         return ls_error_set(err, LS_E_INVAL,
-                            "This node is in site '%s'. Check node.site in %s and that the "
-                            "cluster has format 5, and stop the server",
+                            "This node is in site '%s'. Check node.site in %s, and stop the server",
                             site, ls_setup_settings_path());
     }
     return LS_OK;

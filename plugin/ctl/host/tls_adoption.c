@@ -233,7 +233,7 @@ bool ls_adopt_tls_is_half_way(const struct ls_ctl_node *n, const struct ls_setup
 
     ls_tls_trust_read(n, trust);
     bool half_way =
-        trust->recorded && !trust->complete &&
+        trust->current && !trust->complete &&
         (ls_ctl_node_tls(n).transition ||
          (!ca->has_issuers && certs.count > 1 && ls_key_list_has(&trust->keys.trusted, &ca->id)));
     ls_x509_list_free(&certs);

@@ -4,7 +4,7 @@
  * has signed. So any node can invite and renew its certificate, no private key leaves its machine,
  * and the loss of the first node costs nothing.
  *
- * From cluster format 5 on, the nodes trust each other's CAs by their keys (rule 52). A CA that is
+ * The nodes trust each other's CAs by their keys (rule 52). A CA that is
  * renewed or replaced becomes its own root. Its chain keeps the former issuers before that root,
  * for a node that does not know the key yet. */
 #ifndef LS_CTL_HOST_TLS_IDENTITY_H

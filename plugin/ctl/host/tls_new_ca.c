@@ -158,10 +158,6 @@ static enum ls_ctl_exit check(const struct ls_setup_local *l, struct ls_setup_ca
                            "changed. Start its %s, or see 'lockstepctl status'",
                            l->server != NULL ? "server" : "arbitrator");
     }
-    if (!t->recorded) {
-        return ls_ctl_fail(LS_CTL_REFUSED, "This needs cluster format 5, and nothing was changed. "
-                                           "Run 'lockstepctl upgrade-format' first");
-    }
     if (ls_setup_ca_open(l->dir, old, &err) != LS_OK || ls_ctl_tls_days_until(old->end_s) < 0 ||
         !ls_key_list_has(&t->keys.trusted, &old->id)) {
         ls_setup_ca_free(old);

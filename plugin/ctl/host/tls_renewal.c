@@ -50,7 +50,7 @@ static enum ls_rc renew_files(struct ls_setup_local *l, bool only_if_due, bool *
     LS_AUTO_BY(ls_setup_ca_free) struct ls_setup_ca ca = {0};
     enum ls_rc rc = ls_setup_ca_open(l->dir, &ca, err);
 
-    if (rc == LS_OK && l->trust.recorded) {
+    if (rc == LS_OK && l->trust.current) {
         rc = ls_setup_local_update_ca_file(l, &ca, NULL, err);
     }
     rc = rc != LS_OK ? rc : renew_ca_if_due(l, &ca, err);
@@ -62,7 +62,7 @@ static enum ls_rc renew_files(struct ls_setup_local *l, bool only_if_due, bool *
     }
     if (rc == LS_OK && ls_ctl_tls_days_until(ca.end_s) < DUE_DAYS) {
         ls_ctl_warn("The CA expires in %lld days. It renews itself once this machine is a member "
-                    "at cluster format 5: run 'lockstepctl upgrade-format'",
+                    "of a cluster with quorum",
                     (long long)ls_ctl_tls_days_until(ca.end_s));
     }
     return rc;

@@ -56,10 +56,9 @@ static void read_revoked(const struct ls_ctl_node *n, struct ls_key_list *out)
 
 void ls_tls_trust_read(const struct ls_ctl_node *n, struct ls_tls_trust *out)
 {
-    *out = (struct ls_tls_trust){.current = ls_ctl_has_status(n) && ls_ctl_has_quorum(n)};
-    out->recorded =
-        out->current && ls_ctl_status_number(n, "lockstep_format", 0) >= LS_FORMAT_TRUST;
-    if (!out->recorded) {
+    *out = (struct ls_tls_trust){.current = ls_ctl_has_status(n) && ls_ctl_has_quorum(n) &&
+                                            ls_ctl_status_number(n, "lockstep_format", 0) > 0};
+    if (!out->current) {
         return;
     }
     LS_AUTO_MEMBERS nodes = ls_ctl_expected(n);
@@ -83,8 +82,7 @@ void ls_tls_trust_read_arbitrator(struct ls_tls_trust *out)
     LS_AUTO struct ls_arbitrator_keys *a = ls_alloc(sizeof(*a));
 
     *out = (struct ls_tls_trust){.current = ls_local_arbitrator_keys(a) && a->member};
-    out->recorded = out->current && a->format >= LS_FORMAT_TRUST;
-    if (out->recorded) {
+    if (out->current) {
         out->complete = a->with_ca == a->expected;
         out->missing = a->missing;
         out->unkeyed = a->expected - a->with_key;

@@ -8,7 +8,6 @@
 
 struct ls_tls_trust {
     bool current;              /* the member has quorum; the rest is empty otherwise */
-    bool recorded;             /* and the cluster's format has the record */
     bool complete;             /* and every expected node has a CA of its own on it */
     uint32_t missing, unkeyed; /* expected nodes that are no members; that have no key on record */
     struct ls_key_lines keys;  /* `trusted`: the CAs in use */

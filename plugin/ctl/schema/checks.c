@@ -10,7 +10,6 @@
 
 #define NAMES_SHOWN 10
 #define TIMEOUT_US 60000000
-#define FORMAT_HASH_KEYS 5
 #define INCREMENT " increment by "
 
 #define USER_DATABASES                                                                             \
@@ -185,29 +184,25 @@ static void check_storage_engines(struct ls_doctor *d)
     }
 }
 
-/* At an older format, a member may be of a release that does not certify such keys. */
+/* Galera does not certify such keys. */
 static void check_hash_keys(struct ls_doctor *d)
 {
     const struct ls_ctl_node *n = witness(d);
 
-    if (n == NULL ||
-        (provider_of(d, n) == LS_CTL_LOCKSTEP &&
-         ls_ctl_status_number(n, "lockstep_format", FORMAT_HASH_KEYS) >= FORMAT_HASH_KEYS)) {
+    if (n == NULL || provider_of(d, n) == LS_CTL_LOCKSTEP) {
         return;
     }
-    report_tables(
-        d,
-        BASE_TABLES " AND ENGINE = 'InnoDB' INTERSECT SELECT " NAME
-                    " FROM information_schema.STATISTICS WHERE " USER_DATABASES
-                    " AND NON_UNIQUE = 0 AND INDEX_TYPE = 'HASH'",
-        LS_DOCTOR_WARNING,
-        "Under Lockstep, upgrade all nodes and run `lockstepctl upgrade-format`. Otherwise make a "
-        "prefix of the column unique instead. Or, to compare whole values byte "
-        "for byte, a new column: BINARY(32) AS (UNHEX(SHA2(col, 256))) STORED UNIQUE.",
-        "with a unique key USING HASH",
-        "With Galera, or Lockstep up to 0.2.0, two nodes can accept the same value, or "
-        "apply its changes out of order; then a "
-        "row is lost or a node leaves.");
+    report_tables(d,
+                  BASE_TABLES " AND ENGINE = 'InnoDB' INTERSECT SELECT " NAME
+                              " FROM information_schema.STATISTICS WHERE " USER_DATABASES
+                              " AND NON_UNIQUE = 0 AND INDEX_TYPE = 'HASH'",
+                  LS_DOCTOR_WARNING,
+                  "Make a prefix of the column unique instead. Or, to compare whole values byte "
+                  "for byte, a new column: BINARY(32) AS (UNHEX(SHA2(col, 256))) STORED UNIQUE.",
+                  "with a unique key USING HASH",
+                  "With Galera, two nodes can accept the same value, or "
+                  "apply its changes out of order; then a "
+                  "row is lost or a node leaves.");
 }
 
 /* SHOW CREATE needs no privilege to read rows. False: the failure has been reported. */

@@ -65,9 +65,9 @@ int lockstep_proxies_v1(const char *addresses)
     return 0;
 }
 
-/* The plugin may be of an older release, so the table of variables is passed on in its three parts:
- * two that fill a struct lockstep_status each, and the rest among the members' rows, which every
- * release shows whatever their names. */
+/* The plugin may be of the previous release, so the table of variables is passed on in its three
+ * parts: two that fill a struct lockstep_status each, and the rest among the members' rows, which
+ * every release shows whatever their names. */
 static const struct ls_variable_range first_part = {0, LOCKSTEP_STATUS_VARS},
                                       second_part = {LOCKSTEP_STATUS_VARS, LOCKSTEP_STATUS_VARS},
                                       last_part = {2 * LOCKSTEP_STATUS_VARS, SIZE_MAX};

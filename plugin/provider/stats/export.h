@@ -25,8 +25,7 @@ struct lockstep_status {
 typedef int (*lockstep_status_fn)(struct lockstep_status *out);
 
 /* Gives the next variables of the table (variables.h). LOCKSTEP_STATUS_VARS is fixed, because the
- * plugin provides the memory and may be of another release. A lockstep_status_fn; older providers
- * lack it. */
+ * plugin provides the memory and may be of another release. A lockstep_status_fn. */
 #define LOCKSTEP_MORE_STATUS_SYMBOL "lockstep_more_status_v1"
 
 /* Calls fn for each of the provider's variables under Galera's names, without the prefix wsrep_. As
@@ -50,7 +49,7 @@ enum lockstep_rows {
 #define LOCKSTEP_ROWS_MAX 100 /* of one list */
 
 /* Calls fn for each row of a list, with a name without a prefix and a JSON object; both are valid
- * during the call only. Returns as above; older providers lack it. */
+ * during the call only. Returns as above. */
 #define LOCKSTEP_ROWS_SYMBOL "lockstep_rows_v1"
 typedef int (*lockstep_rows_fn)(enum lockstep_rows which,
                                 void (*fn)(void *ctx, const char *name, const char *value),

@@ -206,7 +206,7 @@ static void set_other(json_t *row, const struct ls_members *all, const struct ls
 {
     bool reachable = ls_members_reaches(all, m);
 
-    if (k->reported_us == 0) { /* an older release reports its position to the leader alone */
+    if (k->reported_us == 0) { /* until its first report, the leader knows its position */
         for (uint32_t i = 0; i < all->stats.applied_count; i++) {
             if (ls_uuid_equal(&all->stats.applied[i].id, &m->id)) {
                 set_position(row, all->stats.applied[i].seqno, all->ordered);

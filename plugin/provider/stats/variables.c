@@ -34,8 +34,7 @@
 #include <string.h>
 
 /* Each row has a name, a function below that writes the value, and that function's argument, in
- * which in is the struct ls_inputs. Add a variable at the end: export.c passes the table on in
- * parts, and a plugin of an older release may not ask for all of them. */
+ * which in is the struct ls_inputs. export.c passes the table on in parts. */
 #define VARIABLES(X)                                                                               \
     X(version, put_text, LS_VERSION)                                                               \
     X(log_sync, put_text, in->log_sync)                                                            \

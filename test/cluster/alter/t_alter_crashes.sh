@@ -5,7 +5,6 @@
 . "$(dirname "$0")/ctl.sh"
 . "$(dirname "$0")/alter.sh"
 test_begin
-NODE_OPTIONS=${FORMAT:+cluster.format=$FORMAT;}
 must cluster_start 3
 must model_start 600
 must sql 1 "CREATE TABLE t.a (id INT PRIMARY KEY, f FLOAT, g FLOAT, h FLOAT, i FLOAT, j FLOAT); INSERT INTO t.a VALUES (1, 1.1, 1.1, 1.1, 1.1, 1.1)"
@@ -36,17 +35,6 @@ expect "an index while a node is away" ctl_exits 0 1 alter t.a "ADD INDEX (id, g
 must node_start 3
 expect "is built by a method that the node follows by IST" came_back_by_ist 3
 expect "to the same table" all_alike 'KEY .id'
-if [ "${FORMAT:-}" = 4 ]; then
-    must node_stop 3
-    expect "an online change while a node is away" ctl_exits 0 1 alter t.a "ADD INDEX (g)" --method=online
-    log_mark 3
-    must node_launch 3
-    expect "makes that node leave" wait_until 120 log_adds 3 "lockstepctl alter has ended a schema change"
-    expect "before it is Synced" eval '! log_adds 3 "Shifting JOINED -> SYNCED"'
-    node_kill 3
-    must node_start 3
-    expect "until it has received an SST" all_alike 'KEY .g'
-fi
 
 must node_stop 3
 expect "a change that fails while a node is away" ctl_exits 1 1 alter t.a "MODIFY f INT"
@@ -72,15 +60,8 @@ must wait_until 60 defined 1 t.a 'i. varchar'
 must alter_signal STOP
 log_mark 3
 expect "--cancel, after most nodes have made the change" ctl_exits 0 2 alter t.a --cancel
-if [ "${FORMAT:-}" = 4 ]; then
-    expect "says which node leaves" ctl_said "node3 is not known to have the table"
-    expect "as it does" cluster_wait_size 2 1 2
-    node_kill 3
-    must node_start 3
-else
-    expect "says which node follows" ctl_said "node3 makes the change now"
-    expect "as it does" wait_until 60 log_adds 3 "The schema change has ended"
-fi
+expect "says which node follows" ctl_said "node3 makes the change now"
+expect "as it does" wait_until 60 log_adds 3 "The schema change has ended"
 session_close reader
 must alter_signal KILL
 must alter_ends 137

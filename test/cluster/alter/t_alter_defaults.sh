@@ -9,7 +9,6 @@
 . "$(dirname "$0")/alter.sh"
 test_begin
 export TZ=CET-1CEST
-NODE_OPTIONS="cluster.format=4"
 must cluster_start 2
 
 contents() { ask "$1" "SET time_zone = '+00:00'; SHOW CREATE TABLE t.a; SELECT * FROM t.a ORDER BY id" | cat -v; }
@@ -17,18 +16,6 @@ nodes_equal() { values_are '=' "$(contents 1)" "$(contents 2)"; }
 # made_by METHOD CHANGE [OPTION...]
 made_by() { ctl_exits 0 1 alter t.a "${@:2}" --json && ctl_json "j['method'] == '$1'" && nodes_equal; }
 value_is() { values_are '=' "$2" "$(ask 2 "SELECT DISTINCT $1 FROM t.a")"; }
-
-say "  a change that is taken up again, at the last format at which the cluster does not end it"
-must sql 1 "SET GLOBAL time_zone = '+05:00'"
-must rows_table a 3
-must alter_until "ddl.change.*start," 1 1 t.a "ADD q VARCHAR(20) DEFAULT (1 / 3), MODIFY s TEXT"
-alter_signal KILL
-must alter_ends 137
-expect "a node with other settings does not finish a change" ctl_exits 4 2 alter t.a "ADD q VARCHAR(20) DEFAULT (1 / 3), MODIFY s TEXT"
-expect "and says why" ctl_said "began with another time_zone"
-expect "the first node does" made_by fenced "ADD q VARCHAR(20) DEFAULT (1 / 3), MODIFY s TEXT"
-must sql 1 "SET GLOBAL time_zone = SYSTEM"
-must ctl_exits 0 1 upgrade-format --yes
 
 say "  every function of the server"
 own='^(AES_..CRYPT|COMPRESS|CONNECTION_ID|CURRENT_(ROLE|USER)|DATABASE|DES_..CRYPT|ENCRYPT|KDF|PASSWORD|RAND|RANDOM_BYTES|SCHEMA|'

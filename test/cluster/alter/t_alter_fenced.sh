@@ -5,7 +5,6 @@
 . "$(dirname "$0")/ctl.sh"
 . "$(dirname "$0")/alter.sh"
 test_begin
-NODE_OPTIONS=${FORMAT:+cluster.format=$FORMAT;}
 must cluster_start 3
 must model_start 600
 must sql 1 "USE t; CREATE TABLE top (id INT PRIMARY KEY); CREATE TABLE log (id INT AUTO_INCREMENT PRIMARY KEY);
@@ -72,11 +71,7 @@ expect "other grants go on" sql 2 "GRANT SELECT ON t.a TO app@'%'"
 expect "verify finds no difference" ctl_exits 3 2 verify t.a t.top --json
 expect "and names the table as being changed" ctl_json \
     'j["tables"] == 1 and [n["name"] for n in j["not_compared"] if "alter is changing it" in n["reason"]] == ["a"]'
-if [ "${FORMAT:-}" = 4 ]; then
-    must alter_signal KILL
-else
-    must alter_signal STOP # or the cluster would end the change at once
-fi
+must alter_signal STOP # or the cluster would end the change at once
 expect "status names the way out" ctl_exits 1 2 status
 expect "with its command" ctl_said "writes to the table are refused.*lockstepctl alter .*--cancel"
 expect "another change is refused" ctl_exits 4 2 alter t.a "ADD z INT"

@@ -7,7 +7,6 @@
 # shellcheck source=test/cluster/alter.sh
 . "$(dirname "$0")/alter.sh"
 test_begin
-NODE_OPTIONS="cluster.format=4;" # from format 5 on, the cluster would clean up in its place
 must cluster_start 1
 must rows_table a 3
 session_open reader 1
@@ -32,8 +31,9 @@ for second in HUP TERM; do
     must hold_open "MODIFY n DOUBLE"
     must signal_twice HUP "$second"
     expect "SIGHUP and SIG$second stop the command" alter_ends 130
+    expect "which has ended the change itself" alter_says "The table is unchanged"
     must session reader COMMIT
-    expect "which leaves no fence" sql 1 "UPDATE t.a SET n = n + 1"
+    expect "and leaves no fence" sql 1 "UPDATE t.a SET n = n + 1"
 done
 
 must hold_open "MODIFY n DOUBLE"
@@ -41,7 +41,7 @@ must signal_twice INT INT
 expect "a second Ctrl-C ends it" alter_ends 130
 expect "at once" eval '! alter_says "stopped altering"'
 must session reader COMMIT
-expect "--cancel lifts that fence" ctl_exits 0 1 alter t.a --cancel
+expect "the cluster lifts that fence" wait_until 60 sql 1 "UPDATE t.a SET n = n + 1"
 
 : >"$LS_WORK/alter.out"
 setsid nohup "$(ctl_program)" --no-defaults --user=app --socket="$(node_dir 1)/sock" status --watch --json \

@@ -3,7 +3,6 @@
 . "$(dirname "$0")/ctl.sh"
 . "$(dirname "$0")/backup.sh"
 test_begin
-NODE_OPTIONS="cluster.format=5" # so that CTL can be the lockstepctl of 0.3.0
 must cluster_start 2
 login="IDENTIFIED BY 'Secret-pass-12'"
 must sql 1 "CREATE DATABASE t; CREATE TABLE t.a (id INT PRIMARY KEY, v INT); CREATE PROCEDURE t.p() SELECT 1;

@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # lockstepctl on a running cluster: status, conflicts, upgrade-format, a rolling restart, and the loss of a majority.
-NODE_OPTIONS="cluster.format=2"
+NODE_OPTIONS="cluster.format=9"
 . "$(dirname "$0")/lib.sh"
 . "$(dirname "$0")/ctl.sh"
 test_begin
@@ -53,9 +53,9 @@ expect "and takes no for an answer" exits_with 4 at_terminal n 2 upgrade-format
 expect "a dry run succeeds" ctl_exits 0 2 upgrade-format --dry-run
 expect "a missing privilege is an error" ctl_exits 3 2 upgrade-format --yes --user=plain
 expect "that names it" ctl_said "SUPER"
-expect_same "none of these raised the format" 2 "$(status 1 lockstep_format)"
+expect_same "none of these raised the format" 9 "$(status 1 lockstep_format)"
 expect "after a yes it is raised" exits_with 0 at_terminal y 2 upgrade-format
-expect_same "to 9" 9 "$(status 2 lockstep_format)"
+expect_same "to 10" 10 "$(status 2 lockstep_format)"
 expect "a second time changes nothing" ctl_exits 0 2 upgrade-format
 expect "recover refuses a cluster with quorum" ctl_exits 4 1 recover --yes --force --start-command=false
 

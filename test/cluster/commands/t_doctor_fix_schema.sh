@@ -1,5 +1,5 @@
 # shellcheck shell=bash disable=SC2016 # backticks are in the findings
-# Follows doctor's fixes for what a schema brings along from a single server: sequences, events, encrypted tables and hashed keys.
+# Follows doctor's fixes for what a schema brings along from a single server: sequences, events and encrypted tables.
 # shellcheck source=test/cluster/doctor.sh
 . "$(dirname "$0")/doctor.sh"
 for ingredient in log_key encryption; do profile_without $ingredient "the test sets it up by doctor's advice"; done
@@ -8,7 +8,6 @@ must with_plugin
 must cp /usr/lib/mysql/plugin/file_key_management.so "$LS_WORK/plugins/"
 (umask 077 && echo "1;$(openssl rand -hex 32)" >"$LS_WORK/doctor.keys")
 server_owns "$LS_WORK/doctor.keys"
-NODE_OPTIONS="cluster.format=4;"
 must cluster_prepare 3
 for i in 1 2 3; do
     configure $i plugin-load-add=file_key_management "file-key-management-filename=$LS_WORK/doctor.keys" event-scheduler=ON
@@ -18,7 +17,7 @@ must sql 1 "SET wsrep_on = OFF; CREATE DATABASE d; USE d; CREATE SEQUENCE s; CRE
     CREATE TABLE drawn (id SERIAL, v BIGINT); CREATE TABLE ticks (id SERIAL, node TEXT);
     CREATE DEFINER = app@'%' EVENT tick ON SCHEDULE EVERY 1 DAY STARTS NOW() + INTERVAL 1 DAY DO INSERT INTO ticks (node) VALUES (@@wsrep_node_name);
     CREATE EVENT rests ON SCHEDULE EVERY 1 DAY DISABLE DO DO 1;
-    CREATE TABLE secret (id SERIAL) ENCRYPTED=YES; CREATE TABLE h (a INT PRIMARY KEY, col TEXT UNIQUE); INSERT INTO h VALUES (1, 'x')"
+    CREATE TABLE secret (id SERIAL) ENCRYPTED=YES"
 must node_start 2
 must node_start 3
 for i in 2 3; do must sql $i "SET wsrep_on = OFF; ALTER DEFINER = app@'%' EVENT d.tick ENABLE"; done
@@ -31,7 +30,7 @@ for f in json.load(open(sys.argv[1]))["findings"]:
 
 expect "migrate check names the schema's findings" ctl_exits 0 1 migrate check --json
 expect "  as warnings" ctl_json '{f["check"] for f in j["findings"] if "check" in f and f["level"] == "warning"}
-    == {"sequences", "events", "encrypted-tables", "hash-key"}'
+    == {"sequences", "events", "encrypted-tables"}'
 
 follow sequences '`d`.`s`' "Give each node its own values" run_sql 1 sequences
 follow sequences '`d`.`tens`' "ALTER SEQUENCE ... INCREMENT BY 0" sql 1 "ALTER SEQUENCE d.tens INCREMENT BY 0"
@@ -58,13 +57,6 @@ follow events "no node" "Enable it on one node whose event_scheduler is ON" run_
 for i in 1 3; do must sql $i "SET GLOBAL event_scheduler = OFF"; done
 expect "without any scheduler it is a note" eval "ctl_exits 0 1 status && ctl_said 'event_scheduler is OFF on all'"
 follow events "OFF on all" "Set event_scheduler=ON on one node" sql 3 "SET GLOBAL event_scheduler = ON"
-
-follow hash-key "" "make a prefix of the column unique" sql 1 "ALTER TABLE d.h DROP KEY col, ADD UNIQUE (col(100))"
-must sql 1 "ALTER TABLE d.h DROP KEY col, ADD UNIQUE (col)"
-digest="BINARY(32) AS (UNHEX(SHA2(col, 256))) STORED UNIQUE"
-follow hash-key "" "$digest" sql 1 "ALTER TABLE d.h DROP KEY col, ADD digest $digest"
-must sql 1 "ALTER TABLE d.h ADD UNIQUE (col)"
-follow hash-key "" "lockstepctl upgrade-format" ctl_exits 0 1 upgrade-format --yes
 
 advised encrypted-tables '`d`.`secret`' "Set log.key_file"
 for i in 1 2 3; do

@@ -4,7 +4,6 @@
 . "$(dirname "$0")/lib.sh"
 test_begin
 NODE_CNF="wsrep_mode=REPLICATE_MYISAM"
-NODE_OPTIONS=${FORMAT:+cluster.format=$FORMAT;}
 must spaces_make 3
 must cluster_start_on_disks 3 1500
 must sql 1 "CREATE DATABASE d; CREATE TABLE d.m (i INT PRIMARY KEY) ENGINE=MyISAM; CREATE USER u"

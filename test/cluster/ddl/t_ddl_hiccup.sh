@@ -6,7 +6,7 @@ test_begin
 must gcc -shared -fPIC -o "$LS_WORK/hold_ddl.so" hold_ddl.c
 NODE_PRELOAD=$LS_WORK/hold_ddl.so
 NODE_CNF="wsrep_mode=REPLICATE_MYISAM"
-NODE_OPTIONS="${FORMAT:+cluster.format=$FORMAT;}evs.suspect_timeout=PT8S"
+NODE_OPTIONS="evs.suspect_timeout=PT8S"
 must cluster_start 2
 must sql 1 "CREATE DATABASE d; CREATE TABLE d.m (i INT PRIMARY KEY) ENGINE=MyISAM; CREATE USER u"
 hold=$(node_dir 1)/data/hold_ddl

@@ -3,7 +3,6 @@
 # waits for itself there, with galera-4 until the server is killed.
 . "$(dirname "$0")/lib.sh"
 test_begin
-NODE_OPTIONS="cluster.format=2;" # ddl_clearance has format 3
 must cluster_start 2
 must sql 1 "CREATE DATABASE shop; CREATE TABLE shop.a (i INT PRIMARY KEY); CREATE TABLE shop.b (i INT PRIMARY KEY)"
 must sql 1 "CREATE USER u@localhost IDENTIFIED BY 'u'; GRANT ALL ON shop.* TO u@localhost"
@@ -17,7 +16,7 @@ refused_to_u() { ! as_u "$1" >/dev/null && log_says 1 "create a view or a trigge
 
 before=$(seen 2)
 for statement in "DROP DATABASE shop" "RENAME TABLE shop.b TO shop.c" "CREATE TABLE shop.d (i INT)" "CREATE OR REPLACE TABLE shop.b (j INT)"; do
-  expect "$statement is refused beside LOCK TABLES" refused 1180 1 "LOCK TABLES shop.a WRITE; $statement"
+  expect "$statement is refused beside LOCK TABLES" eval '! sql 1 "LOCK TABLES shop.a WRITE; $statement"'
 done
 expect "a view for another definer is refused" refused_to_u "CREATE DEFINER=root@localhost VIEW shop.v AS SELECT i FROM shop.a"
 expect "and a trigger" refused_to_u "CREATE DEFINER=root@localhost TRIGGER shop.t BEFORE INSERT ON shop.a FOR EACH ROW SET @a = 1"

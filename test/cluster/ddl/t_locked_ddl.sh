@@ -1,9 +1,14 @@
 # DDL in a session that holds LOCK TABLES. The same server without replication (wsrep_on=OFF) is the reference:
-# what it accepts succeeds on all nodes, and what it refuses changes none. At cluster format 2 it is not even replicated.
+# what it accepts succeeds on all nodes, and what it refuses changes none.
 # shellcheck shell=bash source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
 test_begin
-NODE_OPTIONS=${FORMAT:+cluster.format=$FORMAT;}
+if [ -n "${UNHELD:-}" ]; then
+    # shellcheck source=test/cluster/lacking.sh
+    . "$(dirname "$0")/lacking.sh"
+    must lacking_server com_status_vars
+    PATH=$LS_WORK/bin:$PATH
+fi
 must cluster_start 2
 
 schema() {
@@ -41,7 +46,7 @@ rejected() { # LOCKS STATEMENT [ERROR that a server gives only while it replicat
     there=$(plain "$1" "$2")
     here=$(outcome 1 "USE d; LOCK TABLES $1; $2")
     now=$(status 1 wsrep_replicated)
-    if [ "${FORMAT:-}" != 2 ]; then
+    if [ -z "${UNHELD:-}" ]; then
         expect_same "the same error as without replication, with $1: $2" "${3:-$there}" "$here"
         expect_same "  and equal nodes" "$(contents 1)" "$(contents 2)"
         [ "$now" = "$replicated" ] || [ "$here" = ok ] ||

@@ -7,7 +7,7 @@
 . "$(dirname "$0")/reported.sh"
 NODE_CNF="innodb-flush-log-at-trx-commit=1"
 NODE_OPTIONS="evs.suspect_timeout=PT60S;evs.inactive_timeout=PT120S"
-NODE_OPTIONS+=";cluster.format=5" # at format 6 the other nodes would skip more seqnos than the leader has
+tail=80 # more than the seqnos that the other nodes skip (rule 58)
 test_begin
 must with_plugin
 must cluster_start 3
@@ -18,14 +18,14 @@ leader=$(status 1 lockstep_leader)
 old=${leader#node} a=$((old % 3 + 1)) b=$(((old + 1) % 3 + 1))
 log_seqno() { "$(ctl_program)" --no-defaults position --json "$(node_dir "$1")/data" | python3 -c 'import json, sys; print(json.load(sys.stdin)["seqno"])'; }
 
-for i in $(seq 12); do
+for i in $(seq $tail); do
     session_open "s$i" "$old"
     must session "s$i" "BEGIN; INSERT INTO t.k VALUES ('never acknowledged $i')"
 done
 before=$(status "$old" wsrep_last_committed)
 kill -STOP "$(node_pid "$a")" "$(node_pid "$b")"
-for i in $(seq 12); do session_send "s$i" COMMIT; done
-has_them() { [ "$(log_seqno "$old")" -ge $((before + 12)) ]; }
+for i in $(seq $tail); do session_send "s$i" COMMIT; done
+has_them() { [ "$(log_seqno "$old")" -ge $((before + tail)) ]; }
 must wait_until 30 has_them
 for i in 1 2 3; do node_kill "$i"; done
 

@@ -3,7 +3,7 @@
 # crash. The former leader has the longest log, and must not be the one that a cluster manager bootstraps.
 . "$(dirname "$0")/lib.sh"
 . "$(dirname "$0")/reported.sh"
-NODE_OPTIONS="cluster.format=5" # at format 6 the other nodes would skip more seqnos than the leader has
+tail=80 # more than the seqnos that the other nodes skip (rule 58)
 test_begin
 must wrapper_install
 must with_plugin
@@ -17,12 +17,12 @@ log_seqno() {
     "$(ctl_program)" --no-defaults position --json "$(node_dir "$1")/data" | python3 -c 'import json, sys; print(json.load(sys.stdin)["seqno"])'
 }
 
-for i in $(seq 12); do
+for i in $(seq $tail); do
     session_open "s$i" "$old"
     must session "s$i" "BEGIN; INSERT INTO t.k VALUES ('never acknowledged $i')"
 done
 kill -STOP "$(node_pid "$a")" "$(node_pid "$b")"
-for i in $(seq 12); do session_send "s$i" COMMIT; done
+for i in $(seq $tail); do session_send "s$i" COMMIT; done
 must wait_until 60 test -e "$(node_dir "$old")/data/lockstep-no-quorum.dat"
 for i in 1 2 3; do node_kill "$i"; done
 

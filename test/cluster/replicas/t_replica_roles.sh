@@ -7,20 +7,13 @@
 # shellcheck source=test/cluster/roles.sh
 . "$(dirname "$0")/roles.sh"
 test_begin
-NODE_OPTIONS="cluster.format=4;"
 must with_plugin
 must cluster_prepare 3
 must set_role 3 replica
 must node_start 1 --wsrep-new-cluster
 must node_start 2
-
-node_launch 3
-expect "a replica does not join at format 4" ends_within 60 3
-expect "and says what to do" log_says 3 "needs cluster format 5. Upgrade all nodes, run 'lockstepctl upgrade-format'"
-expect "nor does a voter become one" ctl_exits 4 1 role --replica node2 --yes
-must ctl_exits 0 1 upgrade-format --yes
 must node_start 3
-expect "it joins once the format is raised" role_is 3 replica
+expect "a replica joins" role_is 3 replica
 
 must keys_table 1 t.k
 expect "an unknown node is an error" ctl_exits 2 1 role --voter nobody --yes

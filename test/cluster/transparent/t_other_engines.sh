@@ -10,17 +10,15 @@ is() { for i in "${@:2}"; do [ "$(status "$i" lockstep_other_engines)" = "$1" ] 
 choose() { ctl_exits 0 "$2" set "cluster.other_engines=$1" && wait_until 30 is "${1,,}" "${@:2}"; }
 new_engine() { sql "$1" "CREATE OR REPLACE TABLE t.n (id INT PRIMARY KEY) ENGINE=MyISAM; SHOW CREATE TABLE t.n" | grep -oP 'ENGINE=\K\w+'; }
 
-NODE_OPTIONS="cluster.format=8;cluster.other_engines=refuse;" must cluster_start 2
+must cluster_prepare 1
+NODE_OPTIONS="cluster.other_engines=refuse;" must node_prepare 2
+must node_start 1 --wsrep-new-cluster
+must node_start 2
+expect "an option file that differs is named" log_says 2 "has cluster.other_engines=refuse, which only a new cluster takes"
 must sql 1 "CREATE DATABASE t; CREATE TABLE t.old (id INT PRIMARY KEY) ENGINE=Aria; CREATE TABLE t.plain (id INT PRIMARY KEY)"
 expect "without the switch, tables keep their engines" is keep 1 2
-expect "an option file that differs is named" log_says 2 "has cluster.other_engines=refuse, which only a new cluster takes"
 must transparent_set yes 1 2
 expect_same "with it they are converted" "convert InnoDB" "$(status 2 lockstep_other_engines) $(new_engine 2)"
-expect "format 8 has no choice" ctl_exits 3 1 set cluster.other_engines=keep
-expect "and says what to do" ctl_said "needs cluster format 9.*upgrade-format"
-expect_same "the status says what format 9 enables" cluster.other_engines "$(status 1 lockstep_format_enables)"
-expect "and advises the raise" eval 'ctl_exits 0 1 status && ctl_said "would enable cluster.other_engines"'
-must ctl_exits 0 1 upgrade-format --yes
 for wrong in "other_engines=innodb:convert, refuse or keep" "transparent=enabled:yes or no"; do
     expect "cluster.${wrong%:*} is refused" ctl_exits 3 1 set "cluster.${wrong%:*}"
     expect "with the values that work" ctl_said "expected ${wrong#*:}"

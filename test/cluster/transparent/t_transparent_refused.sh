@@ -1,18 +1,14 @@
 # shellcheck shell=bash
-# cluster.transparent is refused below format 8, and while a member's server lacks something that it needs. Such a node that
+# cluster.transparent is refused while a member's server lacks something that it needs. Such a node that
 # joins later takes writes, and can be the writer.
 # shellcheck source=test/cluster/transparent.sh
 . "$(dirname "$0")/transparent.sh"
-node_options "cluster.format=7;cluster.transparent=yes"
 test_begin
 must with_plugin
 must cluster_start 3
 must keys_table 1 t.k
 is_refused() { ctl_exits 3 "$1" set cluster.transparent=yes && ctl_said "$2" && transparent_is OFF 1 2 3; }
 
-expect "a cluster of format 7 starts without it" log_says 1 "This cluster has it off. To change that, raise the cluster format"
-expect "and refuses it" is_refused 2 "needs cluster format 8, and the cluster has 7"
-must ctl_exits 0 1 upgrade-format --yes
 
 must mkdir "$LS_WORK/bin"
 must "$LS_ROOT/test/cluster/other_server.py" "$(command -v mariadbd)" "$LS_WORK/bin/mariadbd" hide _ZN7handler11get_dup_keyEi

@@ -61,9 +61,8 @@ static void test_members(void **state)
           "All 5 nodes are synced. The cluster keeps quorum if any 2 nodes fail");
     check("lockstep_version=1" THREE,
           "All 3 nodes are synced. The cluster keeps quorum if any one node fails. A missing node "
-          "is noticed only if it is in wsrep_cluster_address, because the cluster remembers its "
-          "members only from "
-          "format 4 on");
+          "is noticed only if it is in wsrep_cluster_address, because this node has not joined a "
+          "cluster");
     check(ROW(1, "b", ",\"drained\":true") ROW(2, "c", ",\"reachable\":false") THREE,
           "error unreachable: c is unreachable; note drained: b is drained; note single-failure: "
           "One failure can stop the cluster");
@@ -130,9 +129,8 @@ static void test_whole_cluster_raises_no_alarm(void **state)
 {
     static const char well[] =
         "All 3 nodes are synced. The cluster keeps quorum if any one node fails. A missing node is "
-        "noticed only if it is in wsrep_cluster_address, because the cluster remembers its members "
-        "only from "
-        "format 4 on";
+        "noticed only if it is in wsrep_cluster_address, because this node has not joined a "
+        "cluster";
 
     check(LISTS "10.0.0.1,10.0.0.2" TWO GARB("10.0.0.9:4567"), well);
     check(LISTS "10.0.0.1,10.0.0.2,10.0.0.9" TWO GARB("10.0.0.9:4567"), well);

@@ -87,12 +87,6 @@ static enum ls_ctl_exit check_member(struct adoption *a)
                            "%s is not Synced, and nothing was changed. See 'lockstepctl status'",
                            n->name);
     }
-    if (!a->trust.recorded) {
-        return ls_ctl_fail(
-            LS_CTL_REFUSED,
-            "This needs cluster format 5, and nothing was changed. Upgrade all members, "
-            "and run 'lockstepctl upgrade-format'");
-    }
     return LS_CTL_OK;
 }
 

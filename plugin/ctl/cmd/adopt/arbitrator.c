@@ -137,7 +137,7 @@ static bool has_rejoined(struct ls_tls_trust *trust)
     struct ls_error err;
 
     ls_tls_trust_read_arbitrator(trust);
-    return trust->current && (!trust->recorded || ls_adopt_tls_is_foreign(LS_SETUP_GARB_TLS_DIR) ||
+    return trust->current && (ls_adopt_tls_is_foreign(LS_SETUP_GARB_TLS_DIR) ||
                               (ls_setup_ca_read(&ca, &err) == LS_OK &&
                                ls_key_list_has(&trust->keys.trusted, &ca.id)));
 }
@@ -211,10 +211,6 @@ static enum ls_ctl_exit finish(const struct running *r, struct ls_tls_trust *tru
     rc = rc != LS_OK ? rc : start(runs_with_file(r), trust, &err);
     if (rc != LS_OK) {
         return ls_setup_failed(&err);
-    }
-    if (!trust->recorded) {
-        return ls_ctl_fail(LS_CTL_PROBLEM, "The rest needs cluster format 5. Run 'lockstepctl "
-                                           "upgrade-format' on a node; then repeat this command");
     }
     enum ls_ctl_exit code =
         ls_adopt_tls_is_foreign(LS_SETUP_GARB_TLS_DIR) ? ls_setup_replace_ca(false) : LS_CTL_OK;

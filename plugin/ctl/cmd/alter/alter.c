@@ -296,12 +296,8 @@ static void print_local_plan(const struct alter *a)
                    ls_alter_steps_add_key(p) ? "three times, each behind that fence"
                                              : "once, after UPDATEs have filled them");
     }
-    ls_ctl_say(LS_CTL_PLAIN, "%s",
-               ls_alter_format(a->run.node) >= LS_ALTER_FORMAT_SETTLES
-                   ? "A node that is down makes the change in its IST. One that restarts "
-                     "meanwhile will need an SST"
-                   : "Below cluster format 5, a node that is down or restarts meanwhile will need "
-                     "an SST");
+    ls_ctl_say(LS_CTL_PLAIN, "A node that is down makes the change in its IST. One that restarts "
+                             "meanwhile will need an SST");
 }
 
 static bool run_local(struct alter *a)
@@ -383,24 +379,11 @@ static bool take_over_local(struct alter *a, const struct ls_alter_open *open)
     return true;
 }
 
-static bool would_strand_node(const struct ls_alter_run *r)
-{
-    LS_AUTO_MEMBERS missing = ls_ctl_members_take(json_array(), ls_ctl_missing(&r->cluster));
-    int64_t format = ls_alter_format(r->node);
-    bool found = false;
-
-    LS_EACH_MEMBER (m, &missing) {
-        found = found || !m->arbitrator;
-    }
-    return found && format > 0 && format < LS_ALTER_FORMAT_SETTLES;
-}
-
-/* The options of a copy ask for one, and so does an earlier copy that could be resumed. A node that
- * is down can follow a copy by IST at any cluster format. */
+/* The options of a copy ask for one, and so does an earlier copy that could be resumed. */
 static bool run_slow(struct alter *a)
 {
     bool copy_first = chunk_us != CHUNK_US || chunk_rows > 0 || pause_us > 0 ||
-                      (a->job.owned && is_same_change(a)) || would_strand_node(&a->run);
+                      (a->job.owned && is_same_change(a));
 
     if (a->only == LS_ALTER_BY_INSTANT) {
         return REFUSE(&a->run,
@@ -581,16 +564,11 @@ static const char *state_text(const struct alter *a)
                    : "The table is usable, but may have helper columns. Run the same command "
                      "again, on any node, to finish, or with --cancel to remove them";
     }
-    if (a->local.began && a->local.open && a->local.settles) {
+    if (a->local.began && a->local.open) {
         return "The cluster ends the change by itself once its statements have ended: all nodes "
                "get "
                "it if one has made it. Run the same command again to wait for that, or with "
                "--cancel to end it now";
-    }
-    if (a->local.began && a->local.open) {
-        return "The change is still open, unless another run has ended it. Run the same command "
-               "again, on any node, to finish it, "
-               "or with --cancel to end it";
     }
     if (a->plain.began && a->in_doubt && !a->plain.unequal) {
         return "The statement may still be running: see lockstepctl status, then check SHOW CREATE "

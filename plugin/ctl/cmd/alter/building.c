@@ -152,7 +152,8 @@ bool ls_alter_building_cancel(struct ls_alter_run *r, bool *found)
 
     *found = build != NULL;
     if (build == NULL) {
-        if (witness->provider == LS_CTL_LOCKSTEP && ls_alter_format(witness) == 0) {
+        if (witness->provider == LS_CTL_LOCKSTEP &&
+            ls_ctl_status_number(witness, "lockstep_format", 0) == 0) {
             ls_ctl_warn("without the status plugin, a plain statement is found only when this "
                         "command runs as root on a node's machine");
         }

@@ -32,8 +32,12 @@ const char *ls_alter_method_name(enum ls_alter_method method)
 
 static bool check_node(struct ls_alter_run *r, struct ls_alter_plan *p, const struct ls_ctl_node *n)
 {
-    if (!ls_alter_has_format_4(n)) {
-        return REFUSE(r, "it needs cluster format 4 (lockstepctl upgrade-format)");
+    if (n->provider != LS_CTL_LOCKSTEP) {
+        return REFUSE(r, "%s does not run Lockstep", n->name);
+    }
+    if (strstr(ls_ctl_status(n, "lockstep_server_missing"), "alter:") != NULL) {
+        return REFUSE(r, "the server of %s lacks the guarantee alter; see lockstepctl doctor",
+                      n->name);
     }
     if (ls_ctl_status(n, "wsrep_schema_change")[0] == '{') {
         p->too_early = true;
@@ -86,7 +90,7 @@ static bool await_synced(struct ls_alter_run *r, struct ls_alter_plan *p)
 
 static bool check_cluster(struct ls_alter_run *r, struct ls_alter_plan *p)
 {
-    if (ls_alter_has_format_4(r->node) && !p->too_early && p->super &&
+    if (r->node->provider == LS_CTL_LOCKSTEP && !p->too_early && p->super &&
         ls_ctl_status(r->node, "wsrep_schema_change")[0] != '{' && !await_synced(r, p)) {
         return false;
     }

@@ -79,22 +79,9 @@ bool ls_alter_sleep(struct ls_alter_run *r, int64_t us)
            ls_alter_stop(r, LS_ALTER_STOPPED, "interrupted");
 }
 
-/* Lockstep 0.1.0 has no wsrep_schema_change that could say "unavailable". */
-bool ls_alter_has_format_4(const struct ls_ctl_node *n)
-{
-    return n->provider == LS_CTL_LOCKSTEP &&
-           strstr(ls_ctl_status(n, "wsrep_provider_version"), "(Lockstep 0.1.0)") == NULL &&
-           !ls_ctl_status_is(n, "wsrep_schema_change", "unavailable");
-}
-
-int64_t ls_alter_format(const struct ls_ctl_node *n)
-{
-    return ls_ctl_status_number(n, "lockstep_format", 0);
-}
-
 int64_t ls_alter_trigger_pause_us(const struct ls_alter_run *r)
 {
-    return ls_alter_has_format_4(r->node) ? 0 : SETTLE_US;
+    return r->node->provider == LS_CTL_LOCKSTEP ? 0 : SETTLE_US;
 }
 
 /* rows is NULL for a statement without a result. */

@@ -8,7 +8,6 @@
 
 #define LS_ALTER_NAME_SIZE 65
 #define LS_ALTER_PREFIX_SIZE 44
-#define LS_ALTER_FORMAT_SETTLES 5 /* changes settle, and the nodes compare their definitions */
 
 enum ls_alter_end {
     LS_ALTER_GOING,
@@ -60,11 +59,7 @@ bool ls_alter_failed(struct ls_alter_run *r, const char *what);
 bool ls_alter_failed_on(struct ls_alter_run *r, const struct ls_ctl_node *n, const char *what);
 /* False if a signal has arrived. */
 bool ls_alter_sleep(struct ls_alter_run *r, int64_t us);
-/* Whether the node is in a cluster of format 4 or later. It needs no status plugin. */
-bool ls_alter_has_format_4(const struct ls_ctl_node *n);
-/* The cluster format; 0: a remote node without the status plugin does not show it. */
-int64_t ls_alter_format(const struct ls_ctl_node *n);
-/* The time to leave between two statements on triggers. Before cluster format 4, a node's provider
+/* The time to leave between two statements on triggers. Under Galera, a node
  * may let such a statement fail on a table whose triggers an aborted writer was parsing. Writers
  * parse them right after each of these statements. */
 int64_t ls_alter_trigger_pause_us(const struct ls_alter_run *r);

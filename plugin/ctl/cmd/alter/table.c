@@ -144,14 +144,11 @@ char *ls_alter_take_comparable(json_t *rows)
     return text;
 }
 
-uint64_t ls_alter_hash_definition(const struct ls_ctl_node *n, const char *definition)
+uint64_t ls_alter_hash_definition(const char *definition)
 {
     LS_AUTO char *text = ls_ctl_format("%s", definition);
-    const size_t len = strlen(text);
 
-    return ls_hash64(text, ls_alter_format(n) >= LS_FORMAT_NULL_DEFAULTS
-                               ? ls_null_defaults_remove(text, len)
-                               : len);
+    return ls_hash64(text, ls_null_defaults_remove(text, strlen(text)));
 }
 
 char *ls_alter_definition(struct ls_alter_run *r, const char *name)

@@ -48,8 +48,8 @@ char *ls_alter_comparable_definition(struct ls_alter_run *r, const char *name);
 /* Those two from the rows of SHOW CREATE TABLE, which they free. NULL gives NULL. */
 char *ls_alter_take_definition(json_t *rows);
 char *ls_alter_take_comparable(json_t *rows);
-/* As the record of a change has it, in the cluster format of n. */
-uint64_t ls_alter_hash_definition(const struct ls_ctl_node *n, const char *definition);
+/* As the record of a change has it. */
+uint64_t ls_alter_hash_definition(const char *definition);
 bool ls_alter_exists(struct ls_alter_run *r, const char *name, bool *exists);
 
 /* Counts the table's triggers that belong to the current copy, and names one that is not ours at

@@ -304,7 +304,7 @@ static const char *fix_of(const struct shared *s)
         return "Finish the upgrade.";
     }
     if (strcmp(s->name, "cluster.managed") == 0) {
-        return "Use cluster.managed=yes on all nodes, which is the default after 0.4.0.";
+        return "Use cluster.managed=yes on all nodes, which is the default.";
     }
     if (s->source == STATUS) {
         return "Check --node, and each node's wsrep_cluster_address.";

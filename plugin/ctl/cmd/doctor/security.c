@@ -138,7 +138,7 @@ static void check_sst_encryption(struct ls_doctor *d, const struct ls_ctl_node *
                          "Use wsrep_sst_method=mariabackup, or permit the method with "
                          "sst.transport=script on all nodes.",
                          "Replication uses TLS, but an SST by %s cannot use its port. A donor "
-                         "refuses it, or with an older release may send all data in clear text.",
+                         "refuses it.",
                          name);
         return;
     }

@@ -7,7 +7,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define FREE_BINLOG_FORMAT 5
 #define FAR_MS 5       /* beyond one data centre */
 #define TOO_FAR_MS 200 /* the leader's heartbeats and leases have little margin left */
 #define SLOW_SYNC_MS 10
@@ -26,19 +25,10 @@ static double status_number(const struct ls_ctl_node *n, const char *name)
     return ls_doctor_number(n->status, name, 0);
 }
 
-/* As it does in releases before cluster format 5. */
 static bool binlog_forces_sync(const struct ls_ctl_node *n)
 {
-    LS_AUTO_MEMBERS members = ls_ctl_members_of(n);
-    bool old = true;
-
-    LS_EACH_MEMBER (m, &members) {
-        if (m->self) {
-            old = ls_doctor_number(m->row, "format_supported", 0) < FREE_BINLOG_FORMAT;
-        }
-    }
     return ls_doctor_variable_is(n, "log_bin", "ON") &&
-           (old || strstr(ls_ctl_status(n, "lockstep_server_missing"), "binlog:") != NULL ||
+           (strstr(ls_ctl_status(n, "lockstep_server_missing"), "binlog:") != NULL ||
             strstr(ls_ctl_status(n, "lockstep_server_omitted"), "binlog") != NULL);
 }
 
@@ -51,7 +41,7 @@ static void check_double_sync(struct ls_doctor *d, const struct ls_ctl_node *n)
         ls_doctor_report(d, n, LS_DOCTOR_NOTE,
                          "Set innodb_flush_log_at_trx_commit=0. If a cluster manager (Pacemaker, "
                          "kolla-ansible, a Kubernetes operator) picks the bootstrap node, all "
-                         "nodes need cluster.managed=yes, which is the default after 0.4.0.",
+                         "nodes need cluster.managed=yes, which is the default.",
                          "innodb_flush_log_at_trx_commit is 1, so each commit makes two syncs. "
                          "That of the write-set log already makes it durable.");
     }
@@ -144,7 +134,7 @@ static void check_causal_reads(struct ls_doctor *d, const struct ls_ctl_node *n)
         rate >= 1) {
         ls_doctor_report(d, n, LS_DOCTOR_NOTE,
                          "Add read.mode=lease to wsrep_provider_options and restart, to answer "
-                         "them locally. That needs cluster format 3, and clocks that never stop, "
+                         "them locally. That needs clocks that never stop, "
                          "as those of suspended virtual machines can.",
                          "%.0f reads a second use wsrep_sync_wait, and each waits for a round trip "
                          "to a quorum.",
@@ -261,8 +251,7 @@ static void check_log_retention(struct ls_doctor *d, const struct ls_ctl_node *n
     double window_s = ls_doctor_ist_window_s(n);
     double limit = log_limit_bytes(n);
     bool adapts = json_object_get(n->status, "lockstep_log_limit_bytes") != NULL;
-    /* An unset gcache.size shows its default, which is also the least limit on a small disk.
-     * Release 0.2.0 does not say which it is. */
+    /* An unset gcache.size shows its default, which is also the least limit on a small disk. */
     bool fixed = limit == ls_doctor_option_number(n, "gcache.size", -1) &&
                  (limit != DEFAULT_GCACHE_BYTES ||
                   ls_ctl_status_is(n, "lockstep_log_sized_by", "gcache.size"));

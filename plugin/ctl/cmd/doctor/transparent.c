@@ -41,13 +41,10 @@ static void check_transparent(struct ls_doctor *d)
         ls_ctl_status_is(n, "lockstep_transparent", "ON")) {
         return;
     }
-    const bool is_ready =
-        ls_ctl_status_number(n, "lockstep_format", LS_FORMAT_TRANSPARENT) >= LS_FORMAT_TRANSPARENT;
     const double step = ls_doctor_number(n->variables, "auto_increment_increment", 1);
-    LS_AUTO char *fix = ls_ctl_format(
-        "If an application expects a single server, run %s`lockstepctl set "
-        "cluster.transparent=yes`. Inserts into one table on several nodes at once then conflict.",
-        is_ready ? "" : "`lockstepctl upgrade-format` and ");
+    const char *fix =
+        "If an application expects a single server, run `lockstepctl set "
+        "cluster.transparent=yes`. Inserts into one table on several nodes at once then conflict.";
 
     if (step > 1 && ls_doctor_variable_is(n, "wsrep_auto_increment_control", "ON")) {
         ls_doctor_report(d, NULL, LS_DOCTOR_NOTE, fix,

@@ -121,18 +121,6 @@ static enum ls_rc open_invitation(struct ls_invitation *in, struct ls_setup_memb
     return rc;
 }
 
-/* Then the invitation names this machine's CA, and not the root: a removed node can still show a
- * certificate below that. A joiner of an older release knows only the root. */
-static bool knows_keys(void)
-{
-    LS_AUTO_NODE struct ls_ctl_node *n = ls_ctl_first_node();
-    struct ls_tls_trust trust;
-
-    ls_ctl_connect(n);
-    ls_tls_trust_read(n, &trust);
-    return trust.recorded;
-}
-
 static enum ls_ctl_exit check_all_adopted(const struct ls_setup_member *m,
                                           const struct ls_setup_ca *ca)
 {
@@ -161,7 +149,8 @@ static enum ls_ctl_exit invite(struct ls_setup_member *m)
     enum ls_rc rc = ls_setup_ca_open(LS_SETUP_NODE_TLS_DIR, &ca, &err);
 
     in.inviter.port = (uint16_t)listen_port;
-    memcpy(in.fingerprint, knows_keys() ? ca.key_digest : ca.fingerprint, sizeof(in.fingerprint));
+    /* Not the root: a removed node can still show a certificate below that. */
+    memcpy(in.fingerprint, ca.key_digest, sizeof(in.fingerprint));
     enum ls_ctl_exit code = rc == LS_OK ? check_all_adopted(m, &ca) : LS_CTL_OK;
     if (code != LS_CTL_OK) {
         return code;

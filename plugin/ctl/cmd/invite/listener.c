@@ -42,15 +42,6 @@ static struct {
 static ls_mutex one_at_a_time = LS_MUTEX_STATIC;
 static atomic_int connections;
 
-/* An invitation names this machine's CA, or its root. */
-static const uint8_t *fingerprint_of(const struct ls_enrol_request *r)
-{
-    struct ls_ledger_entry e;
-
-    ls_ledger_find(own.ca.key_digest, r, &e);
-    return e.result != LS_ENROL_UNKNOWN ? own.ca.key_digest : own.ca.fingerprint;
-}
-
 /* A member of the same name and address is this joiner, or the machine that it replaces. */
 static enum ls_rc check_members(const struct ls_ctl_node *n, const struct ls_enrol_request *r,
                                 struct ls_enrol_answer *a, struct ls_error *err)
@@ -130,7 +121,7 @@ static enum ls_rc redeem(const struct ls_enrol_request *r, const struct ls_ledge
 
     rc = rc != LS_OK ? rc : describe(r, a, err); /* a namesake may have become a member meanwhile */
     rc = rc != LS_OK ? rc : ls_setup_ca_sign(&own.ca, r->public_key, &chain, err);
-    if (rc == LS_OK && !e->used && (rc = ls_ledger_use(fingerprint_of(r), r, err)) == LS_E_EXISTS) {
+    if (rc == LS_OK && !e->used && (rc = ls_ledger_use(own.ca.key_digest, r, err)) == LS_E_EXISTS) {
         ls_error_set(err, rc, "another node has just used it");
     }
     if (rc == LS_OK && !e->arbitrator) {
@@ -167,7 +158,7 @@ static void answer(const struct ls_enrol_request *r, struct ls_enrol_answer *a)
     struct ls_error err;
 
     ls_mutex_lock(&one_at_a_time);
-    ls_ledger_find(fingerprint_of(r), r, &e);
+    ls_ledger_find(own.ca.key_digest, r, &e);
     a->result = (uint8_t)e.result;
     if (e.result == LS_ENROL_USED) {
         ls_text_copy(a->reason, sizeof(a->reason), e.user);

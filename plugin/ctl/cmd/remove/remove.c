@@ -46,11 +46,6 @@ struct outcome {
     enum ls_logins_result logins;
 };
 
-static bool can_bar(const struct ls_ctl_node *n)
-{
-    return ls_ctl_status_number(n, "lockstep_format", 0) >= LS_FORMAT_TRUST;
-}
-
 static enum ls_ctl_exit refuse_word(const struct ls_ctl_members *nodes, const char *word,
                                     enum ls_ctl_exit code)
 {
@@ -180,15 +175,7 @@ static enum ls_ctl_exit take_out(const struct ls_ctl_cluster *c, struct ls_ctl_n
                            agent->name, agent->error);
     }
     agent->timeout_us += FORGET_US;
-    if (can_bar(agent)) {
-        return bar(agent, uuid, o);
-    }
-    /* A node that was still joining has never been expected. */
-    if ((target->missing || membership_of(agent, uuid) == MISSING) &&
-        !ls_ctl_set_provider_option(agent, "cluster.forget", uuid)) {
-        return fail_on(agent);
-    }
-    return LS_CTL_OK;
+    return bar(agent, uuid, o);
 }
 
 /* Only for what `status` says, so a failure changes nothing else. */
@@ -223,17 +210,11 @@ static void print_outcome(struct ls_ctl_node *agent, const struct ls_ctl_member 
     const char *name = target->name;
 
     ls_ctl_say(LS_CTL_GOOD, "%s is removed.", name);
-    if (o->barred) {
-        ls_ctl_say(LS_CTL_PLAIN, "The cluster refuses it from now on%s.",
-                   !o->revoked                ? ""
-                   : ls_key_id_is_ca(&o->key) ? ", and its certificate and its CA too"
-                                              : ", and its certificate too");
-    } else {
-        ls_ctl_warn("At this cluster format %s may join again, and its certificate stays valid. "
-                    "Stop and disable its %s",
-                    name, !target->arbitrator ? "server" : "arbitrator");
-    }
-    if (o->barred && !o->revoked && ls_ctl_node_tls(agent).on) {
+    ls_ctl_say(LS_CTL_PLAIN, "The cluster refuses it from now on%s.",
+               !o->revoked                ? ""
+               : ls_key_id_is_ca(&o->key) ? ", and its certificate and its CA too"
+                                          : ", and its certificate too");
+    if (!o->revoked && ls_ctl_node_tls(agent).on) {
         ls_ctl_warn("Its certificate stays valid, because %s. To end that, replace the CA",
                     ls_key_id_is_zero(&o->key) ? "the cluster has no record of its key"
                                                : "another node has the same key");
@@ -377,13 +358,13 @@ const struct ls_ctl_command ls_ctl_remove_command = {
     .description =
         "`NODE` is its name, UUID or replication address. A node that runs is evicted first; its "
         "server stays up, takes no queries, and keeps its data. The admin login gets a new "
-        "password. From cluster format 5 on, the cluster then refuses the node, its certificate "
+        "password. The cluster then refuses the node, its certificate "
         "and its CA for good. The nodes that it has invited stay. The command prints what is left "
         "to do "
         "on that machine and in a proxy.\n\n"
         "The command refuses to evict a node if the running nodes would then be no quorum of those "
-        "that the cluster expects, or if no other data node is `Synced`. It needs cluster format 4 "
-        "and the `SUPER` privilege. Without all privileges it warns that the password stays.",
+        "that the cluster expects, or if no other data node is `Synced`. It needs "
+        "the `SUPER` privilege. Without all privileges it warns that the password stays.",
     .options = options,
     .flags = LS_CTL_CONNECTS | LS_CTL_CHANGES,
     .run = run,

@@ -20,7 +20,6 @@
 
 #define SHORTEST_INTERVAL_US 100000
 #define FULL_DISK_BYTES (64 << 20)
-#define FORMAT_WITH_SCRUB 5 /* every node of such a cluster can show one */
 
 static bool watch;
 static const char *arbitrator;
@@ -319,8 +318,7 @@ static void print_overview(const json_t *o)
     print_undo_window(json_object_get(o, "nodes"));
     print_fullest_disk(json_object_get(o, "nodes"));
     print_jobs(json_object_get(o, "jobs"));
-    if (ls_ctl_json_number(o, "format", 0) >= FORMAT_WITH_SCRUB &&
-        ls_ctl_json_number(o, "size", 0) > 1 &&
+    if (ls_ctl_json_number(o, "format", 0) > 0 && ls_ctl_json_number(o, "size", 0) > 1 &&
         json_object_get(json_object_get(o, "jobs"), "scrub") == NULL) {
         ls_ctl_say(LS_CTL_DIM, "No scrub has compared the nodes: see 'lockstepctl scrub --help'.");
     }

@@ -329,11 +329,8 @@ static enum ls_ctl_exit switch_site(struct switchover *s)
 {
     bool moved = false;
 
-    if (ls_ctl_status_number(s->node, "lockstep_format", 0) < LS_FORMAT_REPLICAS) {
-        return ls_ctl_fail(LS_CTL_REFUSED,
-                           "Sites need Lockstep with its status plugin, at cluster format %d. See "
-                           "'lockstepctl upgrade-format'",
-                           LS_FORMAT_REPLICAS);
+    if (ls_ctl_status_number(s->node, "lockstep_format", 0) == 0) {
+        return ls_ctl_fail(LS_CTL_REFUSED, "Sites need Lockstep with its status plugin");
     }
     survey(s);
     enum ls_ctl_exit code = await(s, is_settled);

@@ -92,12 +92,6 @@ static enum ls_ctl_exit check_node(const struct ls_ctl_node *n)
     if (!ls_ctl_has_quorum(n)) {
         return ls_ctl_fail(LS_CTL_REFUSED, "%s has no quorum. See 'lockstepctl status'", n->name);
     }
-    if (ls_ctl_status_number(n, "lockstep_format", 0) < LS_FORMAT_PLAN) {
-        return ls_ctl_fail(LS_CTL_REFUSED,
-                           "A switchover needs cluster format %d. Upgrade all nodes, and run "
-                           "'lockstepctl upgrade-format'",
-                           LS_FORMAT_PLAN);
-    }
     return LS_CTL_OK;
 }
 
@@ -260,7 +254,7 @@ const struct ls_ctl_command ls_ctl_switchover_command = {
         "It refuses unless more than half of that "
         "site is `Synced` and less than a second behind. The JSON has `site`, `writer`, `moved` "
         "and `dry_run`.\n\n"
-        "Only `--site` asks. The command needs cluster format 5 and the `SUPER` privilege. The "
+        "Only `--site` asks. The command needs the `SUPER` privilege. The "
         "exit code is 1 "
         "if the writer has not moved in time.",
     .options = options,

@@ -13,7 +13,7 @@ const struct ls_ctl_command ls_ctl_tls_replace_ca_command = {
         "Run it as root on each node and arbitrator that `init` or `join` has set up, in any "
         "order. Once it has run on all of them, no earlier key or certificate admits anyone. It "
         "needs no restart and asks no question, and it cancels this machine's invitations.\n\n"
-        "The machine must be a member with quorum, at cluster format 5. After an interruption, "
+        "The machine must be a member with quorum. After an interruption, "
         "repeat the command; otherwise the next `tls renew` finishes it.",
     .flags = LS_CTL_CONNECTS | LS_CTL_CHANGES,
     .run = run,

@@ -1,5 +1,5 @@
 /* Compares how TOI statements have ended on the nodes, where no vote does, by rule 33 (outcomes
- * of DDL). It uses no clock and no lock, and needs cluster format 4.
+ * of DDL). It uses no clock and no lock.
  *
  * With wsrep_ignore_apply_errors the server hides a statement's error from the provider's vote. A
  * node then orders FAILED. A node on which that statement succeeded answers with MISMATCH, which

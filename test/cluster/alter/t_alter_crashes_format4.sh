@@ -1,4 +1,0 @@
-# alter_crashes at cluster format 4, where only lockstepctl alter can end a change.
-# shellcheck shell=bash source=test/cluster/alter/t_alter_crashes.sh
-FORMAT=4
-. "$(dirname "$0")/alter/t_alter_crashes.sh"
