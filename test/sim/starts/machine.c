@@ -81,7 +81,7 @@ static void decide(struct machine *m, bool bootstrap)
 {
     const struct volume *v = &m->v;
     struct ls_start_evidence *ev = &m->ev;
-    bool vouched = v->saved < LS_SAVED_MISSING && v->disk.db.valid;
+    bool vouched = v->saved < LS_SAVED_MISSING && !v->zeroed && v->disk.db.valid;
 
     *ev = (struct ls_start_evidence){
         .bootstrap = bootstrap,
@@ -93,7 +93,12 @@ static void decide(struct machine *m, bool bootstrap)
                      ? 0
                      : m->hardware * MACHINES + (uint64_t)m->address + 1},
         .position = vouched ? position_of(v) : nowhere,
-        .data = {.saved = v->saved, .named = vouched, .clean = v->clean, .stored = nowhere},
+        .data = {.saved = v->saved,
+                 .history = vouched ? v->group : ls_uuid_zero,
+                 .named = vouched,
+                 .unsafe = v->unsafe,
+                 .clean = v->clean,
+                 .stored = nowhere},
     };
     if (m->world->plant == PLANT_SKIP_VIEW && vouched) {
         ev->data.saved = LS_SAVED_OURS;
@@ -131,6 +136,7 @@ static void carry_out(struct machine *m)
         ls_disk_wipe(&v->disk);
         v->disk.db = db;
         v->member_group = v->member_epoch = ls_uuid_zero;
+        v->epoch = 0;
         v->home = (struct ls_start_home){0};
         v->met = (struct ls_start_met){0};
         v->refused_seqno = v->ahead_seqno = 0;
@@ -208,10 +214,34 @@ static struct ls_event bootstrap_event(struct machine *m)
         v->group = ls_uuid_generate(&m->world->rng);
         v->disk.db = (struct ls_database){.valid = true, .hash = v->disk.db.hash};
         v->written = 0;
+        ev.u.bootstrap.from_empty = m->plan.empty;
     }
     ev.u.bootstrap.group = v->group;
     ev.u.bootstrap.seqno = m->plan.log_usable ? ls_disk_last(&v->disk).seqno : v->disk.db.seqno;
     return ev;
+}
+
+/* As gcomm/engine/bootstrap.c asks it. */
+static bool objects(struct machine *m, struct machine *peer)
+{
+    if (peer == m || peer->core == NULL || process_config(peer)->count == 0 ||
+        ls_uuid_equal(&m->v.disk.id, &peer->v.disk.id) ||
+        !(machine_dials(m, peer) || machine_dials(peer, m))) {
+        return false;
+    }
+    return m->plan.fresh || (ls_uuid_equal(&process_config(peer)->group, &m->plan.position.uuid) &&
+                             (peer->open || process_has_newer_log(peer, m)));
+}
+
+static bool passes_probe(struct machine *m)
+{
+    for (int i = 0; i < MACHINES && m->world->mistakes; i++) {
+        if (objects(m, &m->world->machines[i])) {
+            sites_trace(m, "does not bootstrap beside machine %d", i);
+            return false;
+        }
+    }
+    return true;
 }
 
 void machine_start(struct machine *m, bool bootstrap)
@@ -236,6 +266,10 @@ void machine_start(struct machine *m, bool bootstrap)
     m->delivered = m->commit = 0;
     m->started_us = m->world->now_us;
     ls_start_peers_init(&m->rule, &m->ev, &m->plan, &m->v.disk.id, process_config(m));
+    if (bootstrap && !passes_probe(m)) {
+        process_kill(m);
+        return;
+    }
     join.u.join.need_state = !m->plan.log_usable;
     process_step(m, bootstrap ? bootstrap_event(m) : join);
 }
@@ -270,6 +304,9 @@ bool machine_has_member_at(struct machine *m, const struct machine *at)
 
 bool machine_dials(struct machine *m, const struct machine *to)
 {
+    if ((m->world->cut >> m->address & 1) != (m->world->cut >> to->address & 1)) {
+        return false;
+    }
     struct ls_config known = *process_config(m);
     bool dials = m->site == to->site && (m->list >> to->address & 1) != 0;
 
@@ -388,6 +425,7 @@ void machine_settle(struct machine *m)
     if (now.config->count > 0) {
         m->v.member_group = now.config->group;
         m->v.member_epoch = now.config->epoch_id;
+        m->v.epoch = now.config->epoch;
     }
     (void)ls_start_peers_update(&m->rule, &now, m->world->now_us - m->started_us >= LIST_TRIED_US);
     if (ls_start_peers_is_settled(&m->rule, ls_disk_last(&m->v.disk).index)) {
@@ -395,7 +433,8 @@ void machine_settle(struct machine *m)
         m->v.met = m->rule.met;
         m->v.refused_seqno = 0;
     }
-    if (m->welcomed && now.config->missing_count > 0) {
+    if (m->welcomed && now.config->missing_count > 0 && m->world->now_us >= m->tell_us) {
+        m->tell_us = m->world->now_us + SECOND_US;
         tell_missing(m);
     }
 }

@@ -1,4 +1,4 @@
-/* ls-starts FIRST LAST [PLANT | verbose]: runs these seeds.
+/* ls-starts [mistakes] FIRST LAST [PLANT | verbose]: runs these seeds.
  * ls-starts plants: each planted bug must be found by the oracle that is meant for it. */
 #include "test/sim/starts/sites.h"
 
@@ -27,6 +27,7 @@ static const struct {
 };
 
 static struct sites world;
+static bool mistakes;
 
 void sites_fail(struct sites *w, const char *fmt, ...)
 {
@@ -61,7 +62,9 @@ static bool passes(uint64_t seed, enum plant plant, bool verbose)
     world.verbose = verbose;
     world.queue_end = &world.queue;
     ls_prng_seed(&world.rng, seed);
-    if (seed % 4 == 0) {
+    if (mistakes) {
+        mistakes_play(&world);
+    } else if (seed % 4 == 0) {
         turnover_play(&world);
     } else {
         operators_play(&world);
@@ -91,7 +94,7 @@ static int check_plants(void)
 static int run_seeds(uint64_t first, uint64_t last, enum plant plant, bool verbose)
 {
     unsigned plans[LS_START_REFUSE + 1] = {0};
-    unsigned proven = 0, applied = 0, failed = 0;
+    unsigned proven = 0, applied = 0, recoveries = 0, failed = 0;
     bool varied = true;
 
     for (uint64_t seed = first; seed <= last; seed++) {
@@ -104,19 +107,23 @@ static int run_seeds(uint64_t first, uint64_t last, enum plant plant, bool verbo
         }
         proven += world.proven;
         applied += world.applied;
+        recoveries += world.recoveries;
     }
     for (int i = LS_START_CONTINUE; i <= LS_START_REFUSE; i++) {
         varied = varied && plans[i] > 0;
     }
     printf("%u failed. Plans: %u continue, %u new member, %u SST, %u new log, %u refuse. %u "
-           "databases proven, %u entries applied\n",
+           "databases proven, %u entries applied, %u recoveries\n",
            failed, plans[LS_START_CONTINUE], plans[LS_START_NEW_MEMBER], plans[LS_START_SST],
-           plans[LS_START_NEW_LOG], plans[LS_START_REFUSE], proven, applied);
-    return failed > 0 || (last - first >= 20 && (!varied || proven == 0));
+           plans[LS_START_NEW_LOG], plans[LS_START_REFUSE], proven, applied, recoveries);
+    return failed > 0 || (last - first >= 20 && (!varied || (proven == 0 && !mistakes)));
 }
 
 int main(int argc, char **argv)
 {
+    mistakes = argc > 1 && strcmp(argv[1], "mistakes") == 0;
+    argc -= mistakes;
+    argv += mistakes;
     bool verbose = argc == 4 && strcmp(argv[3], "verbose") == 0;
     int plant = PLANT_NONE;
 
@@ -128,8 +135,9 @@ int main(int argc, char **argv)
         plant++;
     }
     if (argc < 3 || argc > 4 || plant == PLANT_COUNT) {
-        (void)fprintf(stderr,
-                      "usage: ls-starts FIRST LAST [PLANT | verbose], or ls-starts plants\n");
+        (void)fprintf(
+            stderr,
+            "usage: ls-starts [mistakes] FIRST LAST [PLANT | verbose], or ls-starts plants\n");
         return 2;
     }
     return run_seeds(strtoull(argv[1], NULL, 10), strtoull(argv[2], NULL, 10), (enum plant)plant,

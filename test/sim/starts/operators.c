@@ -34,6 +34,11 @@ void operators_wipe(struct machine *m)
     m->twin = false;
 }
 
+void operators_move(struct machine *m)
+{
+    (void)m;
+}
+
 static void each_of_site(struct sites *w, int site, void (*act)(struct machine *m))
 {
     for (int i = 0; i < MACHINES; i++) {

@@ -41,6 +41,24 @@ const struct ls_config *process_config(const struct machine *m)
     return st.config;
 }
 
+bool process_is_voter(const struct machine *m)
+{
+    struct ls_core_status st;
+
+    ls_core_get_status(m->core, &st);
+    const struct ls_member *me = ls_config_find(st.old, &m->v.disk.id);
+    return me != NULL && me->role == LS_MEMBER_VOTER;
+}
+
+bool process_has_newer_log(const struct machine *m, const struct machine *than)
+{
+    const struct ls_log_pos mine = ls_disk_last(&m->v.disk);
+    const struct ls_log_pos theirs = ls_disk_last(&than->v.disk);
+
+    return m->v.epoch != than->v.epoch ? m->v.epoch > than->v.epoch
+                                       : ls_log_pos_is_higher(&mine, &theirs);
+}
+
 /* ---- the network ---- */
 
 static struct machine *peer_by_id(struct machine *m, const struct ls_uuid *id)
@@ -110,7 +128,14 @@ static void receive(struct sites *w, const struct message *q)
 
     if (to->peers[q->from].up && !to->ends && from->v.disk.incarnation == q->sender &&
         to->v.disk.incarnation == q->receiver && machine_may_receive(to, from, &q->m)) {
+        const bool open = to->open;
+
         process_step(to, ev);
+        if (open && !to->open && from->open && (w->rivals >> q->from & 1) != 0 &&
+            (w->rivals >> q->to & 1) == 0) {
+            sites_fail(w, "yields: machine %d leaves its primary component for the copy on %d",
+                       q->to, q->from);
+        }
     }
 }
 
@@ -214,7 +239,8 @@ static void welcome(struct machine *m, const struct ls_action *a)
     }
     ls_start_peers_welcomed(&m->rule, c, m->joined.index);
     m->welcomed = m->open = true;
-    m->reported = m->v.clean = false;
+    m->reported = m->v.clean = m->v.zeroed = false;
+    m->v.unsafe = m->world->mistakes && c->count > 1;
     m->v.saved = LS_SAVED_OURS;
     m->v.ahead = (struct ls_ahead){0};
     sites_trace(m, "is admitted at seqno %lld of %s, %s", (long long)m->joined.seqno,
@@ -254,6 +280,7 @@ static void perform(struct machine *m, const struct ls_action *a)
     case LS_ACT_NONPRIMARY:
     case LS_ACT_PRIMARY:
         m->open = a->type == LS_ACT_PRIMARY;
+        m->world->rivals &= ~(1u << m->address);
         m->reported = false;
         break;
     case LS_ACT_LEFT:
@@ -339,8 +366,12 @@ static void apply(struct machine *m, const struct ls_entry *e)
     if (e->type == LS_ENTRY_WRITESET) {
         const uint64_t rows[] = {db->hash, e->payload_hash};
         db->hash = ls_hash64(rows, sizeof(rows));
+        if (m->world->mistakes) {
+            commits_applied(m, e, rows[0]);
+        }
         m->v.written = e->seqno;
     } else if (ls_config_decode(e->payload, e->size, &c, NULL) == LS_OK) {
+        m->v.unsafe = m->world->mistakes && c.count > 1;
         db->view = (struct ls_lineage){.view = c.view, .view_seqno = e->seqno};
         for (uint32_t i = 0; i < c.count; i++) {
             (void)ls_lineage_add_member(&db->view, &c.members[i].id);

@@ -15,6 +15,7 @@
 #define ALL_MACHINES ((1u << MACHINES) - 1)
 #define SECOND_US INT64_C(1000000)
 #define TRUTHS 65536
+#define COMMITS 1024
 
 /* Each is a mistake of the host: it withholds evidence or ignores a decision. */
 enum plant {
@@ -37,16 +38,17 @@ enum plant {
 struct volume {
     struct ls_disk disk; /* log, member id, vote, and the database */
     struct ls_uuid member_group, member_epoch;
+    uint64_t epoch;
     struct ls_start_home home;
     struct ls_start_met met;
     int64_t paused_seqno, refused_seqno, ahead_seqno;
     struct ls_ahead ahead;
     bool rebooted;
     uint64_t inode;
-    struct ls_uuid group; /* of the database */
-    uint8_t saved;        /* enum ls_start_saved */
-    bool clean;
-    int64_t written; /* the database's last write-set; for the oracles only */
+    struct ls_uuid group;       /* of the database */
+    uint8_t saved;              /* enum ls_start_saved */
+    bool clean, unsafe, zeroed; /* grastate.dat has a seqno; safe_to_bootstrap: 0; no UUID */
+    int64_t written;            /* the database's last write-set; for the oracles only */
 };
 
 struct machine {
@@ -64,13 +66,25 @@ struct machine {
     struct ls_start_plan plan;
     struct ls_start_peers rule;
     struct ls_start_peer peers[MACHINES];
-    int64_t started_us;
+    int64_t started_us, tell_us;
     bool welcomed, open, reported, paused, ends, has_data;
     struct ls_log_pos joined;
     uint64_t delivered, commit;
 };
 
 struct message;
+
+/* The write-sets that databases have applied, from 1 on. */
+struct commits {
+    struct commit {
+        uint64_t rows, payload; /* the hashes of the database after it, and of its bytes */
+        unsigned before;        /* the write-set that it was applied after */
+        int64_t seqno;
+        unsigned quorum;             /* 0: it was not acknowledged */
+        unsigned holders, discarded; /* a bit for each machine */
+    } items[COMMITS];
+    unsigned count;
+};
 
 struct sites {
     struct ls_prng rng;
@@ -79,13 +93,17 @@ struct sites {
     bool verbose;
     unsigned reused; /* a bit for each address that has gone from one site to the other */
     bool clones_met; /* through such an address */
+    bool mistakes;   /* mistakes.c plays: a bootstrap probes, and commits are recorded */
+    unsigned cut;    /* these machines make no connection with the rest */
+    unsigned rivals; /* these are copies with a primary component of their own */
+    struct commits commits;
     struct machine machines[MACHINES];
     struct message *queue, **queue_end;
     struct {
         uint64_t entry, data;
     } truths[TRUTHS];
     char finding[240]; /* the first; it begins with its oracle's name */
-    unsigned plans[LS_START_REFUSE + 1], proven, applied;
+    unsigned plans[LS_START_REFUSE + 1], proven, applied, recoveries;
 };
 
 /* main.c */
@@ -108,15 +126,29 @@ void process_kill(struct machine *m);
 void process_stop(struct machine *m);
 void process_write(struct machine *m);
 const struct ls_config *process_config(const struct machine *m);
+bool process_is_voter(const struct machine *m);
+/* By epoch, then by term and index. */
+bool process_has_newer_log(const struct machine *m, const struct machine *than);
 void sites_run(struct sites *w, int64_t duration_us);
 
 /* operators.c */
 void operators_play(struct sites *w);
 void operators_wipe(struct machine *m);
 void operators_copy_volume(struct volume *to, const struct volume *from);
+/* lockstepctl move */
+void operators_move(struct machine *m);
 void operators_work(struct sites *w, int ticks);
 void operators_note_dial(struct machine *m, const struct machine *to);
 void operators_end(struct sites *w);
+
+/* commits.c */
+void commits_applied(struct machine *m, const struct ls_entry *e, uint64_t rows_before);
+/* Before an operator discards what this machine has. */
+void commits_discard(struct machine *m);
+void commits_check(struct sites *w);
+
+/* mistakes.c */
+void mistakes_play(struct sites *w);
 
 /* turnover.c */
 void turnover_play(struct sites *w);
