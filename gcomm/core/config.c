@@ -12,7 +12,7 @@
  * the cluster format (rule 27). */
 #define CONFIG_VERSION 1
 #define IS_BOOTSTRAP 1
-#define IS_FROM_EMPTY 2
+/* The flag 2 is ignored, and cannot be reused: releases up to 0.7.0 have stored it. */
 #define MEMBER_NO_DATA 1
 #define MEMBER_STATELESS 2
 #define HAS_LINK 0x80 /* since format 3: view_seqno and previous follow the members */
@@ -333,11 +333,11 @@ bool ls_config_encode(const struct ls_config *c, struct ls_writer *w)
     ls_put_bytes(w, c->epoch_id.b, sizeof(c->epoch_id.b));
     ls_put_i64(w, c->view);
     ls_put_u8(w, c->is_view);
-    ls_put_u8(
-        w, (uint8_t)((c->is_bootstrap ? IS_BOOTSTRAP : 0) | (c->from_empty ? IS_FROM_EMPTY : 0) |
-                     (c->view_seqno != 0 ? HAS_LINK : 0) | (has_trust ? HAS_TRUST : 0) |
-                     (c->missing_count > 0 ? HAS_MISSING : 0) | (has_site ? HAS_PRIMARY_SITE : 0) |
-                     (has_plan ? HAS_PLAN : 0) | (has_writer ? HAS_WRITER : 0)));
+    ls_put_u8(w,
+              (uint8_t)((c->is_bootstrap ? IS_BOOTSTRAP : 0) | (c->view_seqno != 0 ? HAS_LINK : 0) |
+                        (has_trust ? HAS_TRUST : 0) | (c->missing_count > 0 ? HAS_MISSING : 0) |
+                        (has_site ? HAS_PRIMARY_SITE : 0) | (has_plan ? HAS_PLAN : 0) |
+                        (has_writer ? HAS_WRITER : 0)));
     ls_put_u16(w, c->format);
     ls_put_u32(w, c->count);
     for (uint32_t i = 0; i < c->count; i++) {
@@ -395,7 +395,6 @@ enum ls_rc ls_config_decode(const void *data, size_t size, struct ls_config *out
     out->is_view = ls_get_u8(&r);
     flags = ls_get_u8(&r);
     out->is_bootstrap = (flags & IS_BOOTSTRAP) != 0;
-    out->from_empty = (flags & IS_FROM_EMPTY) != 0;
     out->format = ls_get_u16(&r);
     out->count = ls_get_u32(&r);
     if (!r.failed && out->format > LS_RECORD_FORMAT) {

@@ -226,7 +226,6 @@ struct ls_config {
     int64_t view;         /* number of the last server view; 1 is the first of a history */
     uint8_t is_view;      /* this entry is a view that the server sees (and takes a seqno) */
     uint8_t is_bootstrap; /* first of its epoch */
-    uint8_t from_empty;   /* this history was bootstrapped from an empty node */
     uint16_t format;      /* the cluster format (rule 27) */
     int64_t view_seqno;   /* of the last server view; 0: not recorded, as before format 3 */
     struct ls_view_link previous; /* the view before that; only with view_seqno */

@@ -153,6 +153,9 @@ static void on_message(struct ls_core *c, const struct ls_event *ev)
     if (m->term > c->term + TERM_LEAP_MAX) {
         return; /* adopted, it would reach every disk, and the terms would soon run out */
     }
+    if (core_epoch_ignores_copy(c, p, m)) {
+        return;
+    }
     if (m->type == LS_MSG_REACH) {
         /* Does not refresh heard_us, because a node sends it whichever leader it follows. */
         core_reach_on_message(p, m);
@@ -343,7 +346,7 @@ void ls_core_step(struct ls_core *core, const struct ls_event *event)
         core_epoch_recall(c, event->u.bootstrap.former);
         if (core_site_may_bootstrap(c, &event->u.bootstrap.group, event->u.bootstrap.take_over)) {
             core_epoch_bootstrap(c, &event->u.bootstrap.group, event->u.bootstrap.seqno,
-                                 event->u.bootstrap.from_empty != 0, event->u.bootstrap.format);
+                                 event->u.bootstrap.format);
         }
         break;
     case LS_EV_JOIN:

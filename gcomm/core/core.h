@@ -150,8 +150,7 @@ struct ls_core_start {
     int64_t position;
     bool was_early;            /* the database may have entries that are not committed (rule 57) */
     int64_t unlogged_position; /* of a database that the log does not continue; 0: there is none */
-    /* The cluster state UUID of this node's data. A cluster that was bootstrapped from an empty
-     * node may not replace it (rule 17, epochs). Zero: there is no data to protect. */
+    /* This node joins no cluster with another state UUID (rule 35). Zero: it may join any. */
     struct ls_uuid keep;
     /* The database stores its last view, so views are linked (rule 31, a database without a
      * log). */
@@ -228,7 +227,6 @@ struct ls_event {
         struct {
             struct ls_uuid group; /* cluster state UUID: new, or the database's */
             int64_t seqno;        /* continue after it; 0 with a new UUID */
-            uint8_t from_empty;   /* the UUID is new, and this node is empty */
             uint16_t format;      /* unless the log has this cluster's; 0: the newest */
             uint8_t take_over;    /* in place of a lost site (rule 50) */
             /* Or NULL. The last configuration of a joiner that has lost its log (rule 55, restart

@@ -21,6 +21,7 @@
 #include "gcomm/core/follower.h"
 #include "gcomm/core/format.h"
 #include "gcomm/core/internal.h"
+#include "gcomm/core/lease.h"
 #include "gcomm/core/lineage.h"
 #include "gcomm/core/members.h"
 #include "gcomm/core/missing.h"
@@ -127,6 +128,70 @@ bool core_epoch_ignores_leader(const struct ls_core *c, const struct peer *p)
            !ls_uuid_equal(&c->leader_id, &p->id) && !ls_uuid_equal(&c->epoch.forced_by, &p->id);
 }
 
+/* ---- copies of members, which have this node's epoch ---- */
+
+static bool has_admitted(const struct ls_config *config, const struct peer *p)
+{
+    const struct ls_member *m = ls_config_find(config, &p->id);
+
+    return m != NULL && m->incarnation == p->incarnation;
+}
+
+/* A process is primary only once a committed entry has admitted it. This log may merely lack that
+ * entry, but then this node's leader falls silent, or sends it. */
+static bool is_twin(const struct ls_core *c, const struct peer *p)
+{
+    return p->epoch_known && p->primary && ls_uuid_equal(&p->epoch.id, &c->latest.epoch_id) &&
+           !ls_uuid_equal(&p->id, &c->leader_id) && !has_admitted(&c->latest, p) &&
+           !has_admitted(&c->old, p);
+}
+
+static bool has_live_leader(struct ls_core *c)
+{
+    return c->role == LS_ROLE_LEADER ? core_lease_is_followed(c) : core_election_has_leader(c);
+}
+
+/* It outlasts this node's primary component, which may only have lost its leader. */
+bool core_epoch_contradicts(const struct ls_core *c, const struct peer *p)
+{
+    return p->contradicted != 0 && p->contradicted == p->incarnation && !core_epoch_is_ahead(c, p);
+}
+
+bool core_epoch_ignores_copy(struct ls_core *c, struct peer *p, const struct ls_msg *m)
+{
+    if (m->type != LS_MSG_EPOCH && core_epoch_contradicts(c, p)) {
+        return true;
+    }
+    if (!core_is_primary(c)) {
+        return false;
+    }
+    /* A removed member, which may think that it is primary, still gets its answers. */
+    bool leads = m->type == LS_MSG_APPEND && m->term >= c->term;
+    bool deposes = leads || (m->type == LS_MSG_NACK && m->term > c->term);
+    if (!(deposes || m->type == LS_MSG_REFUSE) || !is_twin(c, p) ||
+        (deposes && !has_live_leader(c))) {
+        return false;
+    }
+    p->twin = p->twin || leads;
+    return true;
+}
+
+bool core_epoch_rejects_history(struct ls_core *c, struct peer *p)
+{
+    if (p == NULL || !core_is_primary(c) || core_epoch_is_ahead(c, p)) {
+        return false;
+    }
+    p->contradicted = p->incarnation;
+    core_log(c, LS_LOGGER_ERROR,
+             "Ignoring node %s: its log contradicts what this primary component has committed. It "
+             "runs on a copy of a member's data directory. Stop the nodes that run on copies",
+             LS_UUID_STR(&p->id));
+    if (ls_uuid_equal(&c->leader_id, &p->id)) {
+        core_follower_become(c, &ls_uuid_zero);
+    }
+    return true;
+}
+
 /* ---- announcements ---- */
 
 void core_epoch_send(struct ls_core *c, const struct ls_uuid *to)
@@ -141,7 +206,6 @@ void core_epoch_send(struct ls_core *c, const struct ls_uuid *to)
     m->u.epoch.epoch = c->latest.epoch;
     m->u.epoch.epoch_id = c->latest.epoch_id;
     m->u.epoch.primary = core_is_primary(c);
-    m->flags = c->latest.from_empty ? LS_EPOCH_FROM_EMPTY : 0;
 }
 
 void core_epoch_announce(struct ls_core *c)
@@ -175,8 +239,11 @@ static bool is_split_brain(struct ls_core *c, const struct peer *p)
     struct epoch mine = epoch_of(&c->latest);
 
     if (c->role != LS_ROLE_LEADER || !core_is_primary(c) || !p->up || !p->epoch_known ||
-        !p->primary || same_epoch(&p->epoch, &mine)) {
+        !p->primary) {
         return false;
+    }
+    if (same_epoch(&p->epoch, &mine)) {
+        return (p->twin || core_epoch_contradicts(c, p)) && !has_admitted(&c->latest, p);
     }
     /* The connection to a node without power stays up for a while. If that node was silent already
      * when this epoch began, its last word is no evidence. */
@@ -240,7 +307,7 @@ void core_epoch_on_message(struct ls_core *c, struct peer *p, const struct ls_ms
         .group = m->u.epoch.group, .number = m->u.epoch.epoch, .id = m->u.epoch.epoch_id};
     p->epoch_known = true;
     p->primary = m->u.epoch.primary != 0;
-    p->from_empty = (m->flags & LS_EPOCH_FROM_EMPTY) != 0;
+    p->twin = false;
     if (c->latest.count == 0) {
         return;
     }
@@ -275,7 +342,7 @@ void core_epoch_recall(struct ls_core *c, const struct ls_config *former)
 }
 
 void core_epoch_bootstrap(struct ls_core *c, const struct ls_uuid *group, int64_t seqno,
-                          bool from_empty, uint16_t format)
+                          uint16_t format)
 {
     struct ls_config first = {0};
     struct ls_member me = c->me;
@@ -292,14 +359,11 @@ void core_epoch_bootstrap(struct ls_core *c, const struct ls_uuid *group, int64_
                                "lost for good, run 'lockstepctl recover'");
         return;
     }
-    if (!c->me.no_data) {
-        c->keep = *group;
-    }
+    c->keep = *group;
     first.group = *group;
     first.epoch = c->latest.epoch + 1;
     first.epoch_id = ls_uuid_generate(&c->prng);
     first.view = ls_uuid_equal(&c->latest.group, group) ? c->latest.view : 0;
-    first.from_empty = ls_uuid_equal(&c->latest.group, group) ? c->latest.from_empty : from_empty;
     first.format = core_format_at_bootstrap(c, group, format);
     me.role = LS_MEMBER_VOTER;
     me.state = LS_NODE_JOINED;

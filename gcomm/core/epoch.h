@@ -10,7 +10,7 @@
  * last configuration, so that the new epoch follows that one. Does nothing with NULL. */
 void core_epoch_recall(struct ls_core *c, const struct ls_config *former);
 void core_epoch_bootstrap(struct ls_core *c, const struct ls_uuid *group, int64_t seqno,
-                          bool from_empty, uint16_t format);
+                          uint16_t format);
 /* Starts to force a primary component of the reachable nodes, or logs why it cannot. */
 void core_epoch_force(struct ls_core *c);
 /* Whether pc.ignore_quorum or pc.ignore_sb lets the reachable nodes continue. */
@@ -53,5 +53,13 @@ bool core_epoch_force_would_lose_data(struct ls_core *c);
 /* Whether to ignore a leader or candidate of a later epoch, because our component is still primary.
  * Our own leader, and the node that we voted for to force that epoch, are not ignored. */
 bool core_epoch_ignores_leader(const struct ls_core *c, const struct peer *p);
+/* Whether core_epoch_rejects_history() has held for this process. */
+bool core_epoch_contradicts(const struct ls_core *c, const struct peer *p);
+/* Whether this node drops this message, because its sender belongs to another primary
+ * component of the same epoch, which only copies of members can form. */
+bool core_epoch_ignores_copy(struct ls_core *c, struct peer *p, const struct ls_msg *m);
+/* The peer's entries contradict committed ones. True: this node stays with its primary component,
+ * and ignores the peer. p may be NULL. */
+bool core_epoch_rejects_history(struct ls_core *c, struct peer *p);
 
 #endif

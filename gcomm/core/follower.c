@@ -7,6 +7,7 @@
 #include "gcomm/core/early_commit.h"
 #include "gcomm/core/early_vote.h"
 #include "gcomm/core/election.h"
+#include "gcomm/core/epoch.h"
 #include "gcomm/core/internal.h"
 #include "gcomm/core/members.h"
 #include "gcomm/core/peers.h"
@@ -333,10 +334,14 @@ void core_follower_on_append(struct ls_core *c, const struct ls_uuid *from, cons
         send_nack(c, from, &pos, false); /* sends our term to a stale leader */
         return;
     }
+    bool differs = history_differs(c, m);
+    if (differs && core_epoch_rejects_history(c, p)) {
+        return;
+    }
     if (m->term > c->term) {
         core_follower_set_term(c, m->term);
     }
-    if (history_differs(c, m)) {
+    if (differs) {
         on_divergence(c, from);
         return;
     }

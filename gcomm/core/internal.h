@@ -202,9 +202,10 @@ struct peer {
 
     /* from its last EPOCH message (rule 17, epochs) */
     bool epoch_known;
-    bool primary;    /* it is in a primary component */
-    bool from_empty; /* its cluster was bootstrapped from an empty node */
+    bool primary; /* it is in a primary component */
+    bool twin;    /* since then it has led, although this node's leader was alive */
     struct epoch epoch;
+    uint64_t contradicted; /* its incarnation when it sent entries that contradict committed ones */
     /* Leader: since when it is in another primary component; 0: it is not. */
     int64_t split_brain_us;
     bool split_brain_logged;

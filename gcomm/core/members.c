@@ -388,28 +388,39 @@ void core_members_config_committed(struct ls_core *c, const struct ls_config *be
 
 /* ---- another cluster ---- */
 
-/* Whether this node refuses to replace its data with that cluster's (rule 17). It may have the only
- * copy of acknowledged commits, and a cluster may have been bootstrapped from an empty node by
- * mistake, or because a volume was missing. The operator must then remove grastate.dat here. A
- * bootstrap from a node with data is itself the operator's decision. */
-static bool protects_data_from(const struct ls_core *c, const struct ls_uuid *group,
-                               bool from_empty)
+/* Rule 35. This node may have the only copy of acknowledged commits, and nothing shows why another
+ * cluster has its cluster's name. */
+static bool protects_data_from(const struct ls_core *c, const struct ls_uuid *group)
 {
-    return from_empty && !ls_uuid_is_zero(&c->keep) && !ls_uuid_equal(&c->keep, group);
+    return !ls_uuid_is_zero(&c->keep) && !ls_uuid_equal(&c->keep, group);
+}
+
+static bool sees_own_cluster(const struct ls_core *c)
+{
+    bool sees = false;
+
+    for (uint32_t i = 0; i < c->peer_count; i++) {
+        const struct peer *p = &c->peers[i];
+        sees |= p->up && p->epoch_known && p->primary && ls_uuid_equal(&p->epoch.group, &c->keep);
+    }
+    return sees;
 }
 
 static void log_data_protected(struct ls_core *c, const struct peer *p)
 {
-    if (!p->primary || ls_uuid_equal(&c->refused_group, &p->epoch.group)) {
+    int64_t database = c->lineage.position.seqno;
+
+    if (!p->primary || ls_uuid_equal(&c->refused_group, &p->epoch.group) || sees_own_cluster(c)) {
         return;
     }
     c->refused_group = p->epoch.group;
     core_log(c, LS_LOGGER_ERROR,
-             "Not joining node %s: its cluster (state UUID %s) was bootstrapped from an empty "
-             "node, and this node's data (%s, up to seqno %lld) would be lost. If this data is "
-             "right, stop the nodes of that cluster. If not, remove grastate.dat here and restart",
+             "Not joining node %s: it is in another cluster (state UUID %s), and this node's data "
+             "(%s, up to seqno %lld) would be lost. This node waits for its own cluster. Only if "
+             "that is no longer needed, stop this node, %s and start it again",
              LS_UUID_STR(&p->id), LS_UUID_STR(&p->epoch.group), LS_UUID_STR(&c->keep),
-             (long long)c->last.seqno);
+             (long long)(database > c->last.seqno ? database : c->last.seqno),
+             c->me.no_data ? "empty the arbitrator's directory" : "remove grastate.dat here");
 }
 
 static void send_leave(struct ls_core *c, const struct ls_uuid *to)
@@ -543,7 +554,7 @@ void core_members_on_welcome(struct ls_core *c, const struct ls_uuid *from, cons
         on_rebase(c, from, m);
         return;
     }
-    if (protects_data_from(c, &config->group, config->from_empty != 0)) {
+    if (protects_data_from(c, &config->group)) {
         /* the request went out before its epoch was known */
         send_leave(c, from);
         return;
@@ -576,9 +587,7 @@ void core_members_on_welcome(struct ls_core *c, const struct ls_uuid *from, cons
     if (!m->u.welcome.from_log && !core_early_commit_may_drop(c, 0)) {
         return;
     }
-    if (!c->me.no_data) {
-        c->keep = config->group;
-    }
+    c->keep = config->group;
     core_reach_on_welcome(c, from, m);
     follow(c, from);
     /* Divergence counts only within one cluster: another cluster's data has no position here
@@ -730,10 +739,10 @@ void core_members_send_join(struct ls_core *c)
     for (uint32_t i = 0; i < c->peer_count && c->role != LS_ROLE_LEFT; i++) {
         struct ls_msg *m;
         const struct peer *p = &c->peers[i];
-        if (!p->up || core_site_is_outdated(c, p)) {
+        if (!p->up || core_site_is_outdated(c, p) || core_epoch_contradicts(c, p)) {
             continue;
         }
-        if (p->epoch_known && protects_data_from(c, &p->epoch.group, p->from_empty)) {
+        if (p->epoch_known && protects_data_from(c, &p->epoch.group)) {
             log_data_protected(c, p);
             continue;
         }

@@ -112,10 +112,6 @@ enum ls_lineage_result {
     LS_LINEAGE_SKIPPED = 7, /* its seqno is in a gap (rule 58, fillers) */
 };
 
-enum ls_epoch_flag {
-    LS_EPOCH_FROM_EMPTY = 1, /* see ls_config */
-};
-
 enum ls_reach_flag {
     LS_REACH_OFFERED = 1, /* as the leader, the sender would serve an IST from its log */
 };

@@ -9,6 +9,7 @@
 #include "gcomm/core/start_loss.h"
 
 #include <stdio.h>
+#include <string.h>
 
 #define WHY_SIZE 320
 #define LAG_MAX 100000 /* write-sets; a database that is further ahead has run without this log */
@@ -65,6 +66,43 @@ static bool is_in_place(const struct ls_start_evidence *ev)
            (!has_position(ev) || ls_uuid_equal(&ev->position.uuid, &ev->files.member_group));
 }
 
+/* Nothing tells a member that has moved to another machine from a copy there. But a volume that
+ * follows its pod keeps its files and its list, whose names follow the pod too. */
+static bool is_transplanted(const struct ls_start_evidence *ev)
+{
+    const struct ls_start_home *before = &ev->files.home;
+    struct changes c = changes_of(ev);
+
+    return c.moved && start_differs(before->hardware, ev->home.hardware) &&
+           (c.copied || (!ev->container && start_differs(before->peers, ev->home.peers)));
+}
+
+void ls_start_note_others(struct ls_start_files *f, const struct ls_config *config,
+                          const struct ls_uuid *self)
+{
+    memset(f->others, 0, sizeof(f->others));
+    for (uint32_t i = 0; i < config->count + config->missing_count && i < LS_MAX_MEMBERS; i++) {
+        bool member = i < config->count;
+        const char *name =
+            member ? config->members[i].name : config->missing[i - config->count].name;
+
+        if (!member || !ls_uuid_equal(&config->members[i].id, self)) {
+            f->others[i] = ls_hash64(name, strlen(name));
+        }
+    }
+}
+
+/* One member's disk was put into another member's machine. */
+static bool has_name_of_other(const struct ls_start_evidence *ev)
+{
+    bool has = false;
+
+    for (size_t i = 0; i < LS_MAX_MEMBERS; i++) {
+        has = has || ev->files.others[i] == ev->home.name;
+    }
+    return has;
+}
+
 /* A copy must not use the original's member id, but a voter that has only moved must keep it, or a
  * cluster whose containers all get new addresses would not restart by itself. So the evidence
  * needed depends on what the id is worth.
@@ -77,7 +115,9 @@ static bool is_copy(const struct ls_start_evidence *ev)
 {
     struct changes c = changes_of(ev);
 
-    if ((ev->files.alone || ev->bootstrap) && c.count >= 2) {
+    if (((ev->files.alone || ev->bootstrap) && c.count >= 2) ||
+        (ev->files.alone && is_transplanted(ev)) ||
+        (c.renamed && c.moved && has_name_of_other(ev))) {
         return true;
     }
     return ev->data.clean &&
@@ -454,6 +494,25 @@ static bool is_empty(const struct ls_start_evidence *ev)
            !f->beside_database;
 }
 
+/* Rule 35. Without a position, only the log of a member counts: its vote protects the commits in
+ * it. An operator gives either up by removing grastate.dat, or by naming the last commit. */
+static struct ls_uuid kept_history(const struct ls_start_evidence *ev,
+                                   const struct ls_start_plan *plan, bool logless)
+{
+    const struct ls_start_files *f = &ev->files;
+    struct ls_uuid kept = has_position(ev) ? ev->position.uuid : ev->data.history;
+
+    if (ls_uuid_is_zero(&kept) && !logless && f->listed && start_newest_in_files(ev) >= 0) {
+        kept = f->group;
+    }
+    bool logged = ls_uuid_equal(&kept, &f->group);
+    int64_t newest =
+        logged && f->last.seqno > plan->position.seqno ? f->last.seqno : plan->position.seqno;
+    bool named = ls_uuid_equal(&ev->permit.uuid, &kept) && ev->permit.seqno == newest;
+
+    return named ? ls_uuid_zero : kept;
+}
+
 static void complete(const struct ls_start_evidence *ev, struct ls_start_plan *plan)
 {
     const struct ls_start_files *f = &ev->files;
@@ -467,8 +526,9 @@ static void complete(const struct ls_start_evidence *ev, struct ls_start_plan *p
         *plan = (struct ls_start_plan){.action = LS_START_ASK_VIEW, .position = ev->position};
         return;
     }
-    plan->empty = is_empty(ev);
-    plan->fresh = plan->empty && !has_position(ev) && start_is_saved_missing(ev);
+    plan->keeps = kept_history(ev, plan, logless);
+    plan->new_history = !plan->log_usable && plan->position.seqno < 0;
+    plan->fresh = is_empty(ev) && !has_position(ev) && start_is_saved_missing(ev);
     plan->remembers = !logless && remembers(ev);
     plan->renews_id = logless && plan->action == LS_START_SST;
     plan->in_place = is_in_place(ev);
@@ -484,6 +544,7 @@ static void complete(const struct ls_start_evidence *ev, struct ls_start_plan *p
                             "to. If no such cluster runs, bootstrap the node that stopped last, "
                             "with galera_new_cluster");
     }
+    plan->transplanted = !logless && plan->action != LS_START_NEW_MEMBER && is_transplanted(ev);
 }
 
 void ls_start_decide(const struct ls_start_evidence *ev, struct ls_start_plan *plan)

@@ -13,9 +13,10 @@
 struct ls_start_home {
     uint64_t name;
     uint64_t address;
-    uint64_t file;    /* of the identity file; a copy that was made file by file has another */
-    uint64_t peers;   /* wsrep_cluster_address */
-    uint64_t machine; /* its IP address and hardware address, which a clone of its disks lacks */
+    uint64_t file;     /* of the identity file; a copy that was made file by file has another */
+    uint64_t peers;    /* wsrep_cluster_address */
+    uint64_t machine;  /* its IP address and hardware address, which a clone of its disks lacks */
+    uint64_t hardware; /* the second alone, which a new IP address leaves as it is */
 };
 
 /* Hashes of the addresses at which it has met members from that home (rule 53); 0 ends them. */
@@ -76,12 +77,14 @@ struct ls_start_files {
     bool listed;           /* this member is in the last configuration, */
     bool alone;            /* and is a quorum of it by itself */
     bool left;             /* it was in an earlier one, and is not in the last */
-    bool foreign_view;     /* the view that the database has stored is none of this log's */
+    uint64_t others[LS_MAX_MEMBERS]; /* hashes of the other expected nodes' names there */
+    bool foreign_view; /* the view that the database has stored is none of this log's */
 };
 
 struct ls_start_evidence {
     bool bootstrap;
     bool arbitrator;
+    bool container; /* of our image: its hardware address is new at each start */
     bool sync_majority;
     struct ls_gtid permit; /* log.discard */
     struct ls_start_home home;
@@ -131,12 +134,14 @@ struct ls_start_plan {
     bool set_aside;          /* NEW_LOG: keep the old one until ls_start_admitted() has answered */
     bool offers_view;        /* only its stored view can spare the database an SST (rule 31) */
     struct ls_ahead ahead;   /* to store, and for the leader to compare (rule 56) */
-    bool empty;              /* no file shows that this node was ever in a cluster, */
-    bool fresh;              /* and it has no grastate.dat */
-    bool remembers;          /* the members and addresses in the log count (rule 34) */
-    bool renews_id;          /* SST: it has no log and no vote, and may share its id with a copy */
-    bool in_place;           /* this is the member of the identity file, and no copy of it */
-    uint8_t level;           /* enum ls_logger_level, of: */
+    struct ls_uuid keeps;    /* it joins no cluster with another state UUID (rule 35); zero: any */
+    bool new_history;        /* a bootstrap would make a new cluster state UUID */
+    bool fresh;        /* it has no grastate.dat, and no file shows that it was in a cluster */
+    bool transplanted; /* it has a member's id, but is on another machine (rule 16) */
+    bool remembers;    /* the members and addresses in the log count (rule 34) */
+    bool renews_id;    /* SST: it has no log and no vote, and may share its id with a copy */
+    bool in_place;     /* this is the member of the identity file, and no copy of it */
+    uint8_t level;     /* enum ls_logger_level, of: */
     char text[LS_START_TEXT_SIZE]; /* the reason, for the error log; may be empty */
 };
 
@@ -145,6 +150,10 @@ void ls_start_decide(const struct ls_start_evidence *ev, struct ls_start_plan *p
 /* Why the log may lack what this member has acknowledged; LS_WHY_NOTHING: it is fit to vote with.
  * why may be NULL. */
 enum ls_start_reason ls_start_check_files(const struct ls_start_files *f, char *why, size_t size);
+
+/* Fills in f->others. */
+void ls_start_note_others(struct ls_start_files *f, const struct ls_config *config,
+                          const struct ls_uuid *self);
 
 /* Whether the database's stored view can be that of this configuration, or stand in for it. */
 bool ls_start_view_fits(const struct ls_lineage *stored, const struct ls_config *config,

@@ -5,6 +5,8 @@
 
 #include <string.h>
 
+#define OWN_PATIENCE_US 15000000 /* a peer that has said that it is primary may be frozen */
+
 /* ---- the members in the log (rule 34) ---- */
 
 static void inherit(struct ls_start_peers *s, const struct ls_config *config)
@@ -37,7 +39,7 @@ void ls_start_peers_init(struct ls_start_peers *s, const struct ls_start_evidenc
     *s = (struct ls_start_peers){
         .self = *self,
         .remembers = plan->remembers,
-        .unchanged = plan->remembers,
+        .transplanted = plan->transplanted,
         .falls_back = plan->in_place && !plan->remembers && !ev->bootstrap,
         .group = ev->files.member_group,
         .epoch_id = ev->files.member_epoch,
@@ -82,27 +84,6 @@ static bool is_in_epoch(const struct ls_start_peer *p, const struct ls_uuid *gro
            ls_uuid_equal(&p->epoch_id, epoch_id);
 }
 
-/* A list keeps the IP addresses of removed nodes, which other clusters get. An entry that an
- * operator has edited since the last admission, or a host name, shows an intention. An outdated
- * configuration may not list the missing nodes. */
-static bool is_leftover(const struct ls_start_peers *s, const struct ls_config *config,
-                        const struct ls_start_peer *p)
-{
-    bool expected = false;
-
-    if (!s->unchanged || p->by_name || ls_config_is_outdated(config) ||
-        ls_uuid_equal(&p->group, &config->group)) {
-        return false;
-    }
-    for (uint32_t i = 0; i < config->count; i++) {
-        expected = expected || strcmp(config->members[i].addr, p->addr) == 0;
-    }
-    for (uint32_t i = 0; i < config->missing_count; i++) {
-        expected = expected || strcmp(config->missing[i].addr, p->addr) == 0;
-    }
-    return !expected;
-}
-
 /* A clone of a member's disk keeps its id. Once it is bootstrapped, only its address tells it from
  * that member in a later epoch. */
 static bool may_be_clone(const struct ls_config *config, const struct ls_start_peer *p)
@@ -122,10 +103,22 @@ static bool vouches(const struct ls_start_peers *s, const struct ls_start_scene 
     bool took_over = now->superseded && (s->remembers || s->welcomed) &&
                      ls_expected_find(config, &p->id) != NULL;
 
-    return (p->listed && !is_leftover(s, config, p)) ||
-           (((counts(s, ls_config_find(config, &p->id)) && !may_be_clone(config, p)) ||
-             took_over) &&
-            ls_uuid_equal(&p->group, &config->group));
+    return p->listed || (((counts(s, ls_config_find(config, &p->id)) && !may_be_clone(config, p)) ||
+                          took_over) &&
+                         ls_uuid_equal(&p->group, &config->group));
+}
+
+/* Whether the peer is surely no copy that was made together with this node (rule 16). */
+static bool is_rooted(const struct ls_config *config, const struct ls_start_peer *p)
+{
+    const struct ls_member *m = ls_config_find(config, &p->id);
+    bool rooted = p->primary || (m != NULL && strcmp(m->addr, p->addr) == 0);
+
+    for (uint32_t i = 0; i < config->missing_count; i++) {
+        rooted = rooted || (ls_uuid_equal(&config->missing[i].id, &p->id) &&
+                            strcmp(config->missing[i].addr, p->addr) == 0);
+    }
+    return rooted;
 }
 
 /* A cluster's name proves nothing, and neither does its state UUID, which a bootstrapped copy
@@ -136,6 +129,9 @@ bool ls_start_peers_leads_to(const struct ls_start_peers *s, const struct ls_sta
     const struct ls_config *c = now->config;
     bool leads = vouches(s, now, peer);
 
+    if (s->transplanted && !s->welcomed && !is_rooted(c, peer)) {
+        return false;
+    }
     if (s->remembers || s->welcomed) {
         leads = leads || (c->count > 0 ? is_in_epoch(peer, &c->group, &c->epoch_id)
                                        : is_in_epoch(peer, &s->group, &s->epoch_id));
@@ -145,6 +141,40 @@ bool ls_start_peers_leads_to(const struct ls_start_peers *s, const struct ls_sta
         leads = vouches(s, now, p) && is_in_epoch(peer, &p->group, &p->epoch_id);
     }
     return leads;
+}
+
+bool ls_start_peers_may_ask(const struct ls_start_peers *s, const struct ls_start_scene *now,
+                            const struct ls_start_peer *peer)
+{
+    const struct ls_config *c = now->config;
+    bool own_runs = false;
+
+    if (!ls_start_peers_leads_to(s, now, peer)) {
+        return false;
+    }
+    if (c->count == 0 || now->superseded || is_in_epoch(peer, &c->group, &c->epoch_id)) {
+        return true;
+    }
+    for (size_t i = 0; i < now->count && now->waiting_us < OWN_PATIENCE_US; i++) {
+        const struct ls_start_peer *p = &now->peers[i];
+        own_runs = own_runs || (p->up && p->primary && is_in_epoch(p, &c->group, &c->epoch_id) &&
+                                ls_start_peers_leads_to(s, now, p));
+    }
+    return now->list_tried && !own_runs;
+}
+
+bool ls_start_peers_awaits_other(const struct ls_start_scene *now, const struct ls_config *lacking)
+{
+    bool other = !now->list_tried;
+
+    for (size_t i = 0; i < now->count && now->waiting_us < OWN_PATIENCE_US; i++) {
+        const struct ls_start_peer *p = &now->peers[i];
+        const struct ls_member *m = ls_config_find(lacking, &p->id);
+
+        other = other || (p->up && p->primary && ls_uuid_equal(&p->group, &lacking->group) &&
+                          (m == NULL || m->incarnation != p->incarnation));
+    }
+    return other && !now->superseded;
 }
 
 bool ls_start_peers_is_wary(const struct ls_start_peers *s)
@@ -281,10 +311,9 @@ bool ls_start_peers_told(struct ls_start_peers *s, const struct ls_config *confi
 
 /* ---- both ---- */
 
-bool ls_start_peers_update(struct ls_start_peers *s, const struct ls_start_scene *now,
-                           bool list_tried)
+bool ls_start_peers_update(struct ls_start_peers *s, const struct ls_start_scene *now)
 {
-    bool changed = s->falls_back && list_tried && !is_redirected(s, now);
+    bool changed = s->falls_back && now->list_tried && !is_redirected(s, now);
 
     if (changed) {
         fall_back(s);

@@ -17,7 +17,6 @@ struct ls_start_peer {
     uint64_t incarnation;
     bool up;
     bool listed;      /* it was found at an address in wsrep_cluster_address */
-    bool by_name;     /* that entry is a host name */
     const char *addr; /* that it announces */
     bool primary;
     struct ls_uuid group, epoch_id; /* zero: not announced */
@@ -28,14 +27,16 @@ struct ls_start_scene {
     const struct ls_config *config; /* the latest */
     const struct ls_start_peer *peers;
     size_t count;
-    bool superseded; /* see ls_core_status */
+    bool superseded;    /* see ls_core_status */
+    bool list_tried;    /* every known address has answered or failed */
+    int64_t waiting_us; /* for a primary component */
 };
 
 struct ls_start_peers {
     struct ls_uuid self;
     bool remembers;                 /* this node and the members in its log count */
-    bool unchanged;                 /* its list is the one with which it was last admitted */
     bool falls_back;                /* they will, unless the list leads to another cluster */
+    bool transplanted;              /* see ls_start_plan */
     struct ls_uuid group, epoch_id; /* of the identity file at the start */
     struct {
         struct ls_uuid id;
@@ -54,17 +55,21 @@ void ls_start_peers_init(struct ls_start_peers *s, const struct ls_start_evidenc
 /* The node is admitted by the entry at joined_index. Only the first call has an effect. */
 void ls_start_peers_welcomed(struct ls_start_peers *s, const struct ls_config *config,
                              uint64_t joined_index);
-/* Call it regularly. list_tried: every listed address has answered or failed. True: the addresses
- * to dial have changed. */
-bool ls_start_peers_update(struct ls_start_peers *s, const struct ls_start_scene *now,
-                           bool list_tried);
+/* Call it regularly. True: the addresses to dial have changed. */
+bool ls_start_peers_update(struct ls_start_peers *s, const struct ls_start_scene *now);
 /* `from` says that it dials a missing node at the address with this hash. The same result. */
 bool ls_start_peers_told(struct ls_start_peers *s, const struct ls_config *config,
                          const struct ls_uuid *from, uint32_t address);
 
-/* Whether this node may ask the peer for admission. */
+/* Whether the peer is in a cluster that this node may join. */
 bool ls_start_peers_leads_to(const struct ls_start_peers *s, const struct ls_start_scene *now,
                              const struct ls_start_peer *peer);
+/* The same, and this node asks it now: its own primary component goes first. */
+bool ls_start_peers_may_ask(const struct ls_start_peers *s, const struct ls_start_scene *now,
+                            const struct ls_start_peer *peer);
+/* The component with this configuration lacks this node's commits. True: another one may have
+ * them, so it is too early to exit. */
+bool ls_start_peers_awaits_other(const struct ls_start_scene *now, const struct ls_config *lacking);
 /* The files may be a copy with its original's member id, which must not vote in its place. The node
  * then exchanges only epochs with a peer that it is not led to. */
 bool ls_start_peers_is_wary(const struct ls_start_peers *s);

@@ -1,9 +1,9 @@
 /* Probes the known peers before a bootstrap, so that it creates no second cluster and loses no
  * data.
  *
- * An empty node looks for a cluster of the same name. It asks the nodes in
- * wsrep_cluster_address, and also listens for a moment, because running members keep dialling
- * the addresses that they know. safe_to_bootstrap in a new grastate.dat overrides this.
+ * A node without a position would begin a new history, and refuses if any peer has data of a
+ * cluster of this name. It asks the nodes in wsrep_cluster_address, and also listens for a moment,
+ * because members keep dialling the addresses that they know.
  *
  * A node with data asks the listed nodes and the members of its last primary component. It
  * refuses if one of them is in a primary component of this cluster: after an outage the nodes
@@ -63,7 +63,7 @@ void engine_bootstrap_now(struct ls_engine *e, const struct ls_config *former)
 {
     struct ls_event ev = {.type = LS_EV_BOOTSTRAP};
 
-    if (e->plan.fresh) {
+    if (e->plan.new_history) {
         ls_info("No cluster of this name was found: bootstrapping a new one");
     }
     /* Stop dialling the listed nodes: one that starts later dials this node from its own list. */
@@ -71,7 +71,6 @@ void engine_bootstrap_now(struct ls_engine *e, const struct ls_config *former)
     ls_net_forget_all(e->net);
     ev.u.bootstrap.group = e->position.uuid;
     ev.u.bootstrap.seqno = e->position.seqno;
-    ev.u.bootstrap.from_empty = e->bootstrap.bare;
     ev.u.bootstrap.format = e->opt.format;
     ev.u.bootstrap.take_over = engine_bootstrap_takes_over(e);
     ev.u.bootstrap.former = former;
@@ -90,15 +89,15 @@ void engine_bootstrap_start(struct ls_engine *e)
     }
     e->bootstrap.probe_until_us = e->now_us + PROBE_LIMIT_US;
     e->bootstrap.probe_quiet_us = e->now_us;
-    if (!e->plan.fresh) {
+    if (!e->plan.new_history) {
         ls_info("Before bootstrapping, checking whether the other nodes have formed a primary "
                 "component");
         return;
     }
     e->bootstrap.probe_quiet_us += BOOTSTRAP_LISTEN_US - QUIET_US;
-    ls_info("This node is empty. Before bootstrapping, checking for an existing cluster: asking "
+    ls_info("This node %s. Before bootstrapping, checking for an existing cluster: asking "
             "the nodes in wsrep_cluster_address and listening %.1f s for others",
-            BOOTSTRAP_LISTEN_US / 1e6);
+            e->plan.fresh ? "is empty" : "has no position", BOOTSTRAP_LISTEN_US / 1e6);
 }
 
 static bool is_heard(const struct ls_engine *e, const struct ls_uuid *id)
@@ -312,41 +311,59 @@ static void compare(struct ls_engine *e, const struct ls_uuid *peer, const struc
     }
 }
 
+/* A peer outside a primary component counts too: after an outage the members wait for each other.
+ */
+static void refuse_new_history(struct ls_engine *e, const struct engine_peer *p, bool primary)
+{
+    char text[300];
+
+    e->bootstrap.probe_until_us = 0;
+    snprintf(text, sizeof(text),
+             "%.26s at %.40s %s this cluster: to join, list it in wsrep_cluster_address and start "
+             "without --wsrep-new-cluster",
+             p != NULL ? p->name : "a node", p != NULL ? p->addr : "?",
+             primary ? "runs" : "has data of");
+    ls_error_log("Not bootstrapping from this %s: %s. For a separate cluster, set another "
+                 "wsrep_cluster_name. To replace that cluster, first stop all its nodes",
+                 e->plan.fresh ? "empty node" : "node without a position", text);
+    engine_finish(e, text);
+}
+
+static void refuse_running(struct ls_engine *e, const struct engine_peer *p)
+{
+    char text[300];
+
+    e->bootstrap.probe_until_us = 0;
+    snprintf(text, sizeof(text),
+             "%.26s at %.40s is in a primary component of this cluster: start without "
+             "--wsrep-new-cluster to join it. If you stop it and bootstrap here, its newer "
+             "transactions will be lost",
+             p != NULL ? p->name : "a node", p != NULL ? p->addr : "?");
+    ls_error_log("Not bootstrapping the cluster: %s", text);
+    engine_finish(e, text);
+}
+
 void engine_bootstrap_on_message(struct ls_engine *e, const struct ls_uuid *peer,
                                  const struct ls_msg *msg)
 {
-    struct engine_peer *p = e->bootstrap.probe_until_us != 0 ? engine_peers_find(e, peer) : NULL;
-    char text[300];
+    if (e->bootstrap.probe_until_us == 0 || e->left) {
+        return;
+    }
+    struct engine_peer *p = engine_peers_find(e, peer);
+    bool announces = msg->type == LS_MSG_EPOCH;
 
     if (p != NULL && !p->has_spoken) {
         p->has_spoken = true;
         e->bootstrap.probe_quiet_us = e->now_us;
     }
-    if (e->bootstrap.probe_until_us != 0 && !e->left && !e->plan.fresh && !e->bootstrap.bare) {
+    if (e->plan.new_history) {
+        if (announces) {
+            refuse_new_history(e, p, msg->u.epoch.primary != 0);
+        }
+    } else if (announces && msg->u.epoch.primary &&
+               ls_uuid_equal(&msg->u.epoch.group, &e->position.uuid)) {
+        refuse_running(e, p);
+    } else {
         compare(e, peer, msg);
     }
-    /* An empty node refuses if any peer has data, even outside a primary component: after an outage
-     * the members wait for each other. */
-    if (e->bootstrap.probe_until_us == 0 || e->left || msg->type != LS_MSG_EPOCH ||
-        (!e->plan.fresh &&
-         (!msg->u.epoch.primary || !ls_uuid_equal(&msg->u.epoch.group, &e->position.uuid)))) {
-        return;
-    }
-    e->bootstrap.probe_until_us = 0;
-    snprintf(
-        text, sizeof(text),
-        !e->plan.fresh
-            ? "%.26s at %.40s is in a primary component of this cluster: start without "
-              "--wsrep-new-cluster to join it. If you stop it and bootstrap here, its newer "
-              "transactions will be lost"
-        : msg->u.epoch.primary
-            ? "%.26s at %.40s runs this cluster: to join, list it in wsrep_cluster_address and "
-              "start without --wsrep-new-cluster (or insist with 'lockstepctl recover --force')"
-            : "%.26s at %.40s has data of this cluster: list it in wsrep_cluster_address and start "
-              "without --wsrep-new-cluster (or insist with 'lockstepctl recover --force')",
-        p != NULL ? p->name : "a node", p != NULL ? p->addr : "?");
-    ls_error_log(e->plan.fresh ? "Not bootstrapping from this empty node: %s"
-                               : "Not bootstrapping the cluster: %s",
-                 text);
-    engine_finish(e, text);
 }

@@ -175,7 +175,6 @@ struct engine_peer {
     int64_t pause_us;    /* when it last said so */
     /* joining.c */
     bool listed; /* it was found at an address in wsrep_cluster_address */
-    bool by_name;
     bool foreign_logged;
     bool primary;
     struct ls_uuid group, epoch_id; /* as it has announced; zero: it has not */
@@ -264,10 +263,9 @@ struct latency {
 /* bootstrap.c; loop thread */
 struct bootstrap {
     bool requested;
-    bool announce;          /* the next CONNECTED is by this node's bootstrap */
-    bool bare;              /* of a new cluster without data: no node discards its data for that */
-    int64_t probe_until_us; /* 0: not probing */
-    int64_t probe_quiet_us; /* when a peer was last being dialled or waited for */
+    bool announce;                            /* the next CONNECTED is by this node's bootstrap */
+    int64_t probe_until_us;                   /* 0: not probing */
+    int64_t probe_quiet_us;                   /* when a peer was last being dialled or waited for */
     struct ls_uuid heard[2 * LS_MAX_MEMBERS]; /* last members that have shown no newer data */
     size_t heard_count;
     bool wait_logged;
@@ -293,6 +291,7 @@ struct joining {
     bool port_closed;
     int64_t tried_us; /* when every listed address had answered or failed; 0: not yet */
     int64_t update_us, tell_us, own_dialled_us;
+    int64_t open_us; /* when this node was last primary, or has started */
     int64_t started_us;
 };
 

@@ -30,7 +30,7 @@ static const struct ls_config *current_config(const struct ls_engine *e)
 
 void engine_joining_start(struct ls_engine *e)
 {
-    e->joining.started_us = ls_clock_us();
+    e->joining.started_us = e->joining.open_us = ls_clock_us();
     ls_start_peers_init(&e->joining.rule, &e->evidence, &e->plan, &e->identity.id,
                         current_config(e));
 }
@@ -53,19 +53,25 @@ struct scene {
 
 static void describe(struct ls_engine *e, struct scene *s)
 {
+    const struct joining *j = &e->joining;
     struct ls_core_status st;
 
     ls_core_get_status(e->core, &st);
-    s->now = (struct ls_start_scene){st.config, s->peers, e->peer_count, st.superseded};
+    s->now = (struct ls_start_scene){.config = st.config,
+                                     .peers = s->peers,
+                                     .count = e->peer_count,
+                                     .superseded = st.superseded,
+                                     .list_tried =
+                                         j->tried_us != 0 && e->now_us - j->tried_us >= ANNOUNCE_US,
+                                     .waiting_us = e->now_us - j->open_us};
     for (size_t i = 0; i < e->peer_count; i++) {
         struct engine_peer *p = &e->peers[i];
 
-        p->listed = p->listed || ls_net_is_listed(e->net, &p->id, &p->by_name);
+        p->listed = p->listed || ls_net_is_listed(e->net, &p->id);
         s->peers[i] = (struct ls_start_peer){.id = p->id,
                                              .incarnation = p->incarnation,
                                              .up = p->up,
                                              .listed = p->listed,
-                                             .by_name = p->by_name,
                                              .addr = p->addr,
                                              .primary = p->primary,
                                              .group = p->group,
@@ -79,6 +85,22 @@ static bool leads_to(struct ls_engine *e, const struct engine_peer *p)
 
     describe(e, &s);
     return ls_start_peers_leads_to(&e->joining.rule, &s.now, &s.peers[p - e->peers]);
+}
+
+static bool may_ask(struct ls_engine *e, const struct engine_peer *p)
+{
+    struct scene s;
+
+    describe(e, &s);
+    return ls_start_peers_may_ask(&e->joining.rule, &s.now, &s.peers[p - e->peers]);
+}
+
+static bool awaits_other(struct ls_engine *e, const struct ls_config *lacking)
+{
+    struct scene s;
+
+    describe(e, &s);
+    return ls_start_peers_awaits_other(&s.now, lacking);
 }
 
 bool engine_joining_is_wary(const struct ls_engine *e)
@@ -118,28 +140,21 @@ bool engine_joining_may_send(struct ls_engine *e, const struct ls_uuid *to,
         return msg->type == LS_MSG_EPOCH || !engine_joining_ignores(e, to);
     }
     if (leads_to(e, p)) {
-        return !is_premature(e, p, msg);
+        return may_ask(e, p) && !is_premature(e, p, msg);
     }
-    if (p->foreign_logged || ls_uuid_is_zero(&p->group) ||
+    if (p->foreign_logged || p->listed || ls_uuid_is_zero(&p->group) ||
         e->now_us - p->announced_us < FOREIGN_PATIENCE_US) {
         return false;
     }
     p->foreign_logged = true;
-    if (p->listed) {
-        ls_info("Not joining %s at %s (cluster state UUID %s): it is in another cluster, and this "
-                "node's cluster has no node at that address any more. To join it all the same, and "
-                "lose this node's data, remove grastate.dat here and restart",
-                p->name, p->addr, LS_UUID_STR(&p->group));
-    } else {
-        ls_info("Not joining %s at %s (cluster state UUID %s): it has this cluster's name, but "
-                "wsrep_cluster_address does not lead to its cluster. If that is the right one, add "
-                "its address there and restart this node%s",
-                p->name, p->addr, LS_UUID_STR(&p->group),
-                ls_uuid_equal(&p->group, &current_config(e)->group)
-                    ? ". If it runs on a copy of this cluster's data, stop it, and restart this "
-                      "node if it still waits"
-                    : "");
-    }
+    ls_info("Not joining %s at %s (cluster state UUID %s): it has this cluster's name, but "
+            "wsrep_cluster_address does not lead to its cluster. If that is the right one, add "
+            "its address there and restart this node%s",
+            p->name, p->addr, LS_UUID_STR(&p->group),
+            ls_uuid_equal(&p->group, &current_config(e)->group)
+                ? ". If it runs on a copy of this cluster's data, stop it, and restart this "
+                  "node if it still waits"
+                : "");
     return false;
 }
 
@@ -194,7 +209,8 @@ static bool is_left_out(struct ls_engine *e, const struct ls_start_answer *answe
     return ls_start_taken_over(&ev, answer, rank, last, plan);
 }
 
-/* The admission would replace the log, and then the database. False: this node has left instead. */
+/* The admission would replace the log, and then the database. False: this node has left instead, or
+ * waits for the component that has its commits. */
 static bool may_be_replaced(struct ls_engine *e, const struct ls_msg *m)
 {
     const struct ls_config *config = m->u.welcome.config;
@@ -233,15 +249,18 @@ static bool may_be_replaced(struct ls_engine *e, const struct ls_msg *m)
         ls_start_welcomed(&e->evidence, &answer, newest_commit(e, position),
                           ls_start_is_by_view(&e->plan, &answer) && !e->welcomed, &plan);
     }
-    engine_recovery_log_plan(&plan);
     if (plan.action != LS_START_REFUSE) {
+        engine_recovery_log_plan(&plan);
         return true;
     }
     ls_mutex_lock(&e->identity_mutex);
     e->identity.refused_seqno = plan.position.seqno;
     ls_mutex_unlock(&e->identity_mutex);
     (void)engine_recovery_write_identity(e);
-    engine_finish(e, "commits that only this node has would be lost, see above");
+    if (!awaits_other(e, config)) {
+        engine_recovery_log_plan(&plan);
+        engine_finish(e, "commits that only this node has would be lost, see above");
+    }
     return false;
 }
 
@@ -327,7 +346,7 @@ void engine_joining_welcomed(struct ls_engine *e, const struct ls_config *config
     }
 }
 
-static bool is_list_tried(struct ls_engine *e)
+static void note_times(struct ls_engine *e)
 {
     struct joining *j = &e->joining;
 
@@ -335,7 +354,7 @@ static bool is_list_tried(struct ls_engine *e)
         (e->now_us - j->started_us >= LIST_LIMIT_US || ls_net_has_tried(e->net))) {
         j->tried_us = e->now_us;
     }
-    return j->tried_us != 0 && e->now_us - j->tried_us >= ANNOUNCE_US;
+    j->open_us = e->open ? e->now_us : j->open_us;
 }
 
 /* Until the log ends in members that count, the next start must find the files as foreign as this
@@ -347,7 +366,7 @@ static void settle(struct ls_engine *e)
     struct scene s;
 
     describe(e, &s);
-    if (ls_start_peers_update(&j->rule, &s.now, j->rule.falls_back && is_list_tried(e))) {
+    if (ls_start_peers_update(&j->rule, &s.now)) {
         e->config_dirty = true;
     }
     if (fell_back && !j->rule.falls_back) {
@@ -436,6 +455,7 @@ void engine_joining_tick(struct ls_engine *e)
 {
     struct joining *j = &e->joining;
 
+    note_times(e);
     if (!e->left && !j->settled) {
         update_port(e);
     }

@@ -290,6 +290,16 @@ static bool is_renewed(const struct ls_engine *e, const struct ls_config *config
 static void log_advice(const struct ls_engine *e, const struct line *missing,
                        const struct line *renewed)
 {
+    if (engine_joining_is_wary(e) && e->plan.transplanted && missing->len > 0) {
+        ls_info(
+            "These files were last used at another address and on another machine, and may be a "
+            "copy. So this node votes only with a member in wsrep_cluster_address that has not "
+            "moved, or is primary. If all nodes have moved and the former machines are off, %s",
+            e->opt.no_data ? "start the database nodes first"
+                           : "run 'lockstepctl move' on each. Or stop the node with the highest "
+                             "seqno, and run 'lockstepctl recover' there");
+        return;
+    }
     if (engine_joining_is_wary(e) && !e->joining.rule.falls_back && missing->len > 0) {
         ls_info(
             "These files were last used with other settings or on another machine, and may be a "
@@ -438,9 +448,10 @@ static void note_absent(struct ls_engine *e, const struct ls_config *config,
         line_add(missing, m->name, m->addr, "");
     } else {
         line_add(missing, m->name, p->addr,
-                 engine_joining_ignores(e, &p->id)
-                     ? ", connected, but wsrep_cluster_address does not lead to it"
-                     : ", connected but silent: see its error log");
+                 !engine_joining_ignores(e, &p->id) ? ", connected but silent: see its error log"
+                 : e->plan.transplanted && p->listed
+                     ? ", connected, but it has moved too"
+                     : ", connected, but wsrep_cluster_address does not lead to it");
     }
 }
 

@@ -270,7 +270,7 @@ static uint64_t hash_text(const char *text)
     return text != NULL ? ls_hash64(text, strlen(text)) : 0;
 }
 
-static uint64_t hash_machine(const struct ls_engine *e)
+static struct ls_machine hash_machine(const struct ls_engine *e)
 {
     const char *text = e->opt.advertise != NULL ? e->opt.advertise : e->opt.listen_addr;
     struct ls_address a;
@@ -363,9 +363,6 @@ static enum ls_rc decide(struct ls_engine *e, struct opening *o, struct ls_error
         }
         if (e->plan.action >= LS_START_CONTINUE) {
             e->position = e->plan.position;
-            if (e->guarded && e->position.seqno >= 0) {
-                e->evidence.data.history = e->position.uuid;
-            }
             return carry_out(e, err);
         }
         enum ls_rc rc = collect_evidence(e, o, err);
@@ -380,17 +377,20 @@ enum ls_rc engine_recovery_open(struct ls_engine *e, const struct ls_engine_stat
 {
     struct opening o = {.state = state,
                         .source = {.identity = &e->identity, .view = &e->evidence.data.view}};
+    const struct ls_machine machine = hash_machine(e);
 
     e->guarded = state->ask != NULL;
     e->evidence = (struct ls_start_evidence){
         .bootstrap = state->bootstrap,
         .arbitrator = e->opt.no_data != 0,
+        .container = ls_machine_is_container(),
         .sync_majority = e->opt.params.sync_majority != 0,
         .permit = state->permit,
         .home = {.name = hash_text(e->opt.node_name),
                  .address = hash_text(e->opt.advertise) ^ hash_text(e->opt.listen_addr) << 1,
                  .peers = hash_text(state->cluster_address),
-                 .machine = hash_machine(e)},
+                 .machine = machine.place,
+                 .hardware = machine.hardware},
         .position = state->position,
         .data = state->data,
     };
@@ -460,11 +460,10 @@ void engine_recovery_prepare_bootstrap(struct ls_engine *e)
 {
     struct ls_prng prng;
 
-    if (!e->plan.log_usable && (ls_uuid_is_zero(&e->position.uuid) || e->position.seqno < 0)) {
+    if (e->plan.new_history) {
         ls_prng_seed(&prng, ls_os_random());
         e->position.uuid = ls_uuid_generate(&prng);
         e->position.seqno = 0;
-        e->bootstrap.bare = e->plan.empty;
     } else if (e->plan.log_usable) {
         if (e->opt.no_data) {
             e->position.uuid = e->identity.group;
@@ -586,7 +585,7 @@ enum ls_rc engine_recovery_create_core(struct ls_engine *e, struct ls_error *err
     snprintf(me->name, sizeof(me->name), "%s", e->opt.node_name);
     snprintf(me->incoming, sizeof(me->incoming), "%s", e->opt.incoming);
     fill_address(e, me->addr);
-    start.keep = e->evidence.data.history;
+    start.keep = e->plan.keeps;
     start.stores_views = true;
     /* A node that knows the epoch of its discarded log can do without the view. */
     if (e->plan.offers_view && (e->evidence.data.view.count > 0 || ls_uuid_is_zero(&lost_epoch))) {

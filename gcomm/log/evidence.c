@@ -18,6 +18,7 @@ static void note_config(struct scan *s, const struct ls_config *config)
 
     f->group = config->group;
     f->listed = me != NULL;
+    ls_start_note_others(f, config, &s->from->identity->id);
     f->alone =
         me != NULL && 2 * ls_member_votes(me, ls_config_weight(config)) > ls_config_votes(config);
     s->was_listed = s->was_listed || f->listed;

@@ -26,10 +26,11 @@
  *    368     64   when the database was found ahead: term, epoch id, and the index, term, seqno
  *                 and chain hash of the log's end
  *    432      1   1 if the database may have early commits
- *    433          zeros
+ *    433      8   home: hardware
+ *    441          zeros
  *
  * 4fc6e78 ignores the bytes from 176 on and writes zeros, 0a71a58 those from 200 on,
- * 983d4120 those from 224 on, and 9404e66b those from 368 on.
+ * 983d4120 those from 224 on, 9404e66b those from 368 on, and e467087f those from 433 on.
  *
  * Formats 1 to 9 have the same layout. The file's format is one less than the cluster's, so that a
  * release which cannot read the log beside it refuses to start and leaves that log alone.
@@ -134,6 +135,7 @@ static void slot_encode(const struct ls_identity *id, uint64_t sequence, uint8_t
     ls_put_u64(&w, id->superseded_by);
     put_ahead(&w, &id->ahead);
     ls_put_u8(&w, id->commits_early);
+    ls_put_u64(&w, id->home.hardware);
 
     w = ls_writer_init(buf + 8, sizeof(uint64_t));
     ls_put_u64(&w, ls_hash64(buf + CHECKED_AT, SLOT_BYTES - CHECKED_AT));
@@ -179,6 +181,7 @@ static void slot_decode(const uint8_t buf[SLOT_BYTES], struct slot *out)
     out->id.superseded_by = ls_get_u64(&r);
     get_ahead(&r, &out->id.ahead);
     out->id.commits_early = ls_get_u8(&r) != 0;
+    out->id.home.hardware = ls_get_u64(&r);
 
     if (memcmp(magic, MAGIC, 8) != 0 ||
         checksum != ls_hash64(buf + CHECKED_AT, SLOT_BYTES - CHECKED_AT) ||

@@ -594,11 +594,10 @@ bool ls_net_has_tried(struct ls_net *net)
     return true;
 }
 
-bool ls_net_is_listed(const struct ls_net *net, const struct ls_uuid *peer, bool *by_name)
+bool ls_net_is_listed(const struct ls_net *net, const struct ls_uuid *peer)
 {
     for (const struct endpoint *e = net->endpoints; e != NULL; e = e->next) {
         if ((sources_of(e) & SOURCE_USER) != 0 && e->has_peer && ls_uuid_equal(&e->peer, peer)) {
-            *by_name = (e->named & SOURCE_USER) != 0;
             return true;
         }
     }

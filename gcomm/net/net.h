@@ -124,9 +124,8 @@ void ls_net_close_port(struct ls_net *net);
 void ls_net_know(struct ls_net *net, const char *addr);
 /* Forgets the addresses from ls_net_know(), and those that peers have told. */
 void ls_net_forget_all(struct ls_net *net);
-/* Whether the peer is the node that was last found at one of these addresses. Sets *by_name if
- * that is a host name. */
-bool ls_net_is_listed(const struct ls_net *net, const struct ls_uuid *peer, bool *by_name);
+/* Whether the peer is the node that was last found at one of these addresses. */
+bool ls_net_is_listed(const struct ls_net *net, const struct ls_uuid *peer);
 /* Returns the node at such an address, if it is this node or a connected one. Zero if there is
  * none, or if the name may lead to several. */
 struct ls_uuid ls_net_find_node(struct ls_net *net, const char *addr);

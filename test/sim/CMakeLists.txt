@@ -25,10 +25,11 @@ add_test(NAME sim_writers COMMAND ls-sim --seeds 1..60 --profile writers)
 add_test(NAME sim_plants COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/check-plants $<TARGET_FILE:ls-sim>)
 set_tests_properties(sim_plants PROPERTIES TIMEOUT 900) # it searches if the stored seeds are stale
 
-add_executable(ls-starts starts/machine.c starts/main.c starts/operators.c starts/process.c
-    starts/turnover.c)
+add_executable(ls-starts starts/commits.c starts/machine.c starts/main.c starts/mistakes.c
+    starts/operators.c starts/process.c starts/turnover.c)
 target_link_libraries(ls-starts PRIVATE ls_simkit)
 add_test(NAME sim_starts COMMAND ls-starts 1 60)
+add_test(NAME sim_starts_mistakes COMMAND ls-starts mistakes 1 200)
 add_test(NAME sim_starts_plants COMMAND ls-starts plants)
 add_executable(ls-forming forming/main.c forming/machine.c)
 target_link_libraries(ls-forming PRIVATE ls_core ls_base)

@@ -290,7 +290,6 @@ static bool command(struct stage *s, const char *line)
     } else if (sscanf(line, "bootstrap n%d %63s", &a, rest) >= 1) {
         struct ls_event ev = {.type = LS_EV_BOOTSTRAP};
         ev.u.bootstrap.group = history_of(rest);
-        ev.u.bootstrap.from_empty = strcmp(rest, "bare") == 0;
         ev.u.bootstrap.format = s->nodes[a].old ? LS_RECORD_FORMAT_LOWEST : 0;
         stage_turn(s, a, &ev);
     } else if (sscanf(line, "keep n%d %63s", &a, rest) >= 1) {

@@ -47,24 +47,26 @@ static uint64_t hardware_of(const struct ifaddrs *all, const char *label)
     return 0;
 }
 
-uint64_t ls_machine_fingerprint(const char *host)
+struct ls_machine ls_machine_fingerprint(const char *host)
 {
     struct ifaddrs *all;
-    uint64_t hash = 0;
+    struct ls_machine m = {0};
 
     if (ls_address_is_loopback(host)) {
-        return ls_hash64(host, strlen(host)); /* its peers are on whichever machine it runs on */
+        m.place = ls_hash64(host, strlen(host)); /* its peers are on whichever machine it runs on */
+        return m;
     }
     if (getifaddrs(&all) != 0) {
-        return 0;
+        return m;
     }
     for (const struct ifaddrs *a = all; a != NULL; a = a->ifa_next) {
         char text[INET6_ADDRSTRLEN];
 
-        if (text_of(a, text) && (hash == 0 || strcmp(text, host) == 0)) {
-            hash = ls_hash64(text, strlen(text)) ^ hardware_of(all, a->ifa_name);
+        if (text_of(a, text) && (m.place == 0 || strcmp(text, host) == 0)) {
+            m.hardware = hardware_of(all, a->ifa_name);
+            m.place = ls_hash64(text, strlen(text)) ^ m.hardware;
         }
     }
     freeifaddrs(all);
-    return hash;
+    return m;
 }

@@ -5,10 +5,15 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-/* A hash of an IP address of this machine, and of the hardware address of its interface. That is
- * `host` if the machine has it, and otherwise its first one: `host` may be a name, which is not
- * resolved, or a gateway's address. 0: unknown. */
-uint64_t ls_machine_fingerprint(const char *host);
+/* Hashes; 0: unknown. */
+struct ls_machine {
+    uint64_t place;    /* of an IP address, and of the hardware address of its interface */
+    uint64_t hardware; /* of the second alone */
+};
+
+/* The IP address is `host` if the machine has it, and otherwise its first one: `host` may be a
+ * name, which is not resolved, or a gateway's address. */
+struct ls_machine ls_machine_fingerprint(const char *host);
 
 #define LS_CONTAINER_RUN_DIR "/run/lockstep-container/services"
 

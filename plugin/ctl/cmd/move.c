@@ -1,8 +1,8 @@
 /* lockstepctl move: gives the local node the address that its machine has now.
  *
  * At a new address a node cannot tell itself from a copy, and joins only where its list leads (rule
- * 34). The operator says here that it is the member, so the addresses in its log go into the list.
- * Every step can be repeated. */
+ * 34). The operator says here that it is the member, so the addresses in its log go into the list,
+ * and it votes on another machine too (rule 16). Every step can be repeated. */
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/cluster/cluster.h"
 #include "plugin/ctl/host/address_options.h"
@@ -163,9 +163,11 @@ static enum ls_rc carry_out(struct ls_ctl_node *n, const struct ls_setup_ca *ca,
                             struct ls_error *err)
 {
     LS_AUTO_BUF struct ls_ctl_buf peers = {0};
+    LS_AUTO char *datadir = ls_ctl_default_datadir();
 
     LS_TRY(ls_local_server_stop(err));
     LS_TRY(collect_peers(old, &m->address, &peers, err));
+    LS_TRY(ls_ctl_confirm_machine(datadir, err));
     LS_TRY(reissue(ca, old->host, m->address.host, err));
     LS_TRY(ls_setup_settings_move(&m->address, peers.text, err));
     return ls_local_server_start(n, err);

@@ -425,3 +425,25 @@ json_t *ls_ctl_position_read(const char *datadir, struct ls_error *err)
     json_decref(f->notes);
     return position;
 }
+
+enum ls_rc ls_ctl_confirm_machine(const char *datadir, struct ls_error *err)
+{
+    LS_AUTO char *dir = ls_ctl_log_dir(datadir);
+    struct ls_identity_file *file = NULL;
+    struct ls_identity identity;
+    enum ls_rc state;
+
+    if (!ls_identity_is_in(dir)) {
+        return LS_OK;
+    }
+    enum ls_rc rc = ls_identity_open(dir, &file, &identity, &state, err);
+    if (rc != LS_OK) {
+        return rc;
+    }
+    if (state == LS_OK && identity.home.hardware != 0) {
+        identity.home.hardware = 0;
+        rc = ls_identity_write(file, &identity, err);
+    }
+    ls_identity_close(file);
+    return rc;
+}

@@ -19,4 +19,7 @@ char *ls_ctl_log_key_file(const char *datadir);
  * files supply gcache.dir and log.key_file. */
 json_t *ls_ctl_position_read(const char *datadir, struct ls_error *err);
 
+/* The one change: the stopped node is the member, on whatever machine it now runs (rule 16). */
+enum ls_rc ls_ctl_confirm_machine(const char *datadir, struct ls_error *err);
+
 #endif

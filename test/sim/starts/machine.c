@@ -24,6 +24,7 @@ static void note_config(struct machine *m, const struct ls_config *c, bool *fits
     f->group = c->group;
     f->left = me == NULL && (f->listed || f->left);
     f->listed = me != NULL;
+    ls_start_note_others(f, c, &m->v.disk.id);
     f->alone = me != NULL && 2 * ls_member_votes(me, ls_config_weight(c)) > ls_config_votes(c);
     *fits = *fits || ls_start_view_fits(view, c, view->view_seqno > f->last.seqno);
 }
@@ -77,21 +78,29 @@ static void read_files(struct machine *m)
                                                            &c.epoch_id) == LS_LINEAGE_PROVEN;
 }
 
+uint64_t machine_name_hash(const struct machine *m)
+{
+    char name[24];
+
+    return ls_hash64(name,
+                     (size_t)snprintf(name, sizeof(name), "%llu", (unsigned long long)m->name));
+}
+
 static void decide(struct machine *m, bool bootstrap)
 {
     const struct volume *v = &m->v;
     struct ls_start_evidence *ev = &m->ev;
+    const uint64_t hardware = m->hardware * MACHINES + (uint64_t)m->address + 1;
     bool vouched = v->saved < LS_SAVED_MISSING && !v->zeroed && v->disk.db.valid;
 
     *ev = (struct ls_start_evidence){
         .bootstrap = bootstrap,
         .sync_majority = true,
         .permit = m->permit,
-        .home = {m->name, (uint64_t)m->address + 1, v->inode,
+        .home = {machine_name_hash(m), (uint64_t)m->address + 1, v->inode,
                  (uint64_t)m->list << 2 | (m->site == 0 ? 1u : 2u),
-                 m->world->plant == PLANT_FORGET_MACHINE
-                     ? 0
-                     : m->hardware * MACHINES + (uint64_t)m->address + 1},
+                 m->world->plant == PLANT_FORGET_MACHINE ? 0 : hardware,
+                 m->world->plant == PLANT_FORGET_HARDWARE ? 0 : hardware},
         .position = vouched ? position_of(v) : nowhere,
         .data = {.saved = v->saved,
                  .history = vouched ? v->group : ls_uuid_zero,
@@ -182,7 +191,7 @@ static void create_core(struct machine *m)
         .last = ls_disk_last(d),
         .commit = known_index(m),
         .position = m->plan.log_usable ? d->db.seqno : -1,
-        .keep = d->db.valid ? m->v.group : ls_uuid_zero,
+        .keep = m->world->plant == PLANT_KEEP_NOTHING ? ls_uuid_zero : m->plan.keeps,
         .stores_views = true,
         .context = d->segments[0].context,
         .context_size = d->segments[0].context_size,
@@ -214,7 +223,6 @@ static struct ls_event bootstrap_event(struct machine *m)
         v->group = ls_uuid_generate(&m->world->rng);
         v->disk.db = (struct ls_database){.valid = true, .hash = v->disk.db.hash};
         v->written = 0;
-        ev.u.bootstrap.from_empty = m->plan.empty;
     }
     ev.u.bootstrap.group = v->group;
     ev.u.bootstrap.seqno = m->plan.log_usable ? ls_disk_last(&v->disk).seqno : v->disk.db.seqno;
@@ -229,8 +237,9 @@ static bool objects(struct machine *m, struct machine *peer)
         !(machine_dials(m, peer) || machine_dials(peer, m))) {
         return false;
     }
-    return m->plan.fresh || (ls_uuid_equal(&process_config(peer)->group, &m->plan.position.uuid) &&
-                             (peer->open || process_has_newer_log(peer, m)));
+    return m->plan.new_history ||
+           (ls_uuid_equal(&process_config(peer)->group, &m->plan.position.uuid) &&
+            (peer->open || process_has_newer_log(peer, m)));
 }
 
 static bool passes_probe(struct machine *m)
@@ -264,7 +273,7 @@ void machine_start(struct machine *m, bool bootstrap)
     }
     m->welcomed = m->open = m->reported = m->paused = m->ends = m->has_data = false;
     m->delivered = m->commit = 0;
-    m->started_us = m->world->now_us;
+    m->started_us = m->open_us = m->world->now_us;
     ls_start_peers_init(&m->rule, &m->ev, &m->plan, &m->v.disk.id, process_config(m));
     if (bootstrap && !passes_probe(m)) {
         process_kill(m);
@@ -326,10 +335,23 @@ bool machine_dials(struct machine *m, const struct machine *to)
 
 static struct ls_start_scene scene_of(const struct machine *m)
 {
-    return (struct ls_start_scene){process_config(m), m->peers, MACHINES, false};
+    return (struct ls_start_scene){.config = process_config(m),
+                                   .peers = m->peers,
+                                   .count = MACHINES,
+                                   .superseded = m->world->plant == PLANT_ASK_ANY_EPOCH,
+                                   .list_tried = m->world->now_us - m->started_us >= LIST_TRIED_US,
+                                   .waiting_us = m->world->now_us - m->open_us};
 }
 
-bool machine_leads_to(struct machine *m, const struct machine *to)
+bool machine_may_ask(struct machine *m, const struct machine *to)
+{
+    const struct ls_start_scene now = scene_of(m);
+
+    return m->world->plant == PLANT_JOIN_ANYONE ||
+           ls_start_peers_may_ask(&m->rule, &now, &m->peers[to->address]);
+}
+
+static bool machine_leads_to(struct machine *m, const struct machine *to)
 {
     const struct ls_start_scene now = scene_of(m);
 
@@ -375,7 +397,8 @@ static bool may_be_replaced(struct machine *m, const struct ls_msg *msg)
         m->world->plans[LS_START_REFUSE]++;
         m->refused = plan.position;
         m->v.refused_seqno = plan.position.seqno;
-        m->ends = true;
+        const struct ls_start_scene now = scene_of(m);
+        m->ends = !ls_start_peers_awaits_other(&now, c);
         return false;
     }
     if (m->v.disk.db.valid && ls_uuid_equal(&m->v.group, &c->group) &&
@@ -427,7 +450,8 @@ void machine_settle(struct machine *m)
         m->v.member_epoch = now.config->epoch_id;
         m->v.epoch = now.config->epoch;
     }
-    (void)ls_start_peers_update(&m->rule, &now, m->world->now_us - m->started_us >= LIST_TRIED_US);
+    (void)ls_start_peers_update(&m->rule, &now);
+    m->open_us = m->open ? m->world->now_us : m->open_us;
     if (ls_start_peers_is_settled(&m->rule, ls_disk_last(&m->v.disk).index)) {
         m->v.home = m->ev.home;
         m->v.met = m->rule.met;

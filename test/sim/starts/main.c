@@ -24,6 +24,9 @@ static const struct {
     [PLANT_DIAL_NO_MISSING] = {"dial-no-missing", "returns:"},
     [PLANT_DIAL_ALL_MISSING] = {"dial-all-missing", "site:"},
     [PLANT_TRUST_AHEAD] = {"trust-ahead", "history:"},
+    [PLANT_KEEP_NOTHING] = {"keep-nothing", "erased:"},
+    [PLANT_FORGET_HARDWARE] = {"forget-hardware", "copies:"},
+    [PLANT_ASK_ANY_EPOCH] = {"ask-any-epoch", "serves:"},
 };
 
 static struct sites world;
@@ -78,6 +81,8 @@ static int check_plants(void)
 
     for (int p = PLANT_NONE + 1; p < PLANT_COUNT; p++) {
         uint64_t seed = 1;
+
+        mistakes = p >= PLANT_KEEP_NOTHING;
         while (seed <= PLANT_SEEDS &&
                (passes(seed, (enum plant)p, false) ||
                 strncmp(world.finding, plants[p].oracle, strlen(plants[p].oracle)) != 0)) {

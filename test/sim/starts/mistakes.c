@@ -11,6 +11,7 @@
 struct day {
     struct sites *w;
     struct machine *victim, *others[NODES - 1];
+    bool idle;       /* the three nodes take no more writes */
     bool bootstraps; /* the victim's flag or its gcomm:// has stayed */
 };
 
@@ -27,7 +28,7 @@ static bool is_up(const struct machine *m)
 static void work(const struct day *d, uint64_t steps)
 {
     for (uint64_t i = 0; i < steps; i++) {
-        for (int k = 0; k < MACHINES; k++) {
+        for (int k = d->idle ? NODES : 0; k < MACHINES; k++) {
             if (draw(d, 3) == 0) {
                 process_write(&d->w->machines[k]);
             }
@@ -127,8 +128,11 @@ static void make_mistake(struct day *d)
 static void start_wrongly(struct day *d)
 {
     end(d, d->victim);
-    for (uint64_t i = 1 + draw(d, 2); i > 0; i--) {
+    for (uint64_t i = draw(d, 3); i > 0; i--) {
         make_mistake(d);
+    }
+    if (draw(d, 3) == 0) {
+        mark_safe(d->victim); /* as after a refusal */
     }
     d->bootstraps = d->bootstraps || draw(d, 4) != 0;
     if (d->bootstraps && draw(d, 3) == 0) {
@@ -283,6 +287,7 @@ void mistakes_play(struct sites *w)
     start_all(&d);
     if (come_up(&d, OWN_LIST, PATIENCE_STEPS)) {
         work(&d, 3);
+        d.idle = draw(&d, 4) == 0;
         if (draw(&d, 5) == 0) {
             play_copies(&d);
         } else {

@@ -36,7 +36,7 @@ void operators_wipe(struct machine *m)
 
 void operators_move(struct machine *m)
 {
-    (void)m;
+    m->v.home.hardware = 0;
 }
 
 static void each_of_site(struct sites *w, int site, void (*act)(struct machine *m))
@@ -86,7 +86,8 @@ static void take_snapshot(struct sites *w, int site, struct snapshot *s)
     }
 }
 
-/* A rollback in the site where it was taken, a clone in the other. */
+/* A rollback in the site where it was taken, a clone in the other, which is claimed to have moved.
+ */
 static void restore_snapshot(struct sites *w, int site, const struct snapshot *s)
 {
     int next = 0;
@@ -96,6 +97,7 @@ static void restore_snapshot(struct sites *w, int site, const struct snapshot *s
         if (w->machines[i].site == site) {
             w->machines[i].name = s->names[next];
             operators_copy_volume(&w->machines[i].v, &s->volumes[next++]);
+            operators_move(&w->machines[i]);
         }
     }
 }
@@ -160,7 +162,7 @@ static void snapshot_across(struct machine *m)
     m->paused = false;
     m->v.paused_seqno = 0;
     const struct volume locked = {.disk.db = to->v.disk.db, .group = to->v.group};
-    bool settled = to->v.home.name == m->name && locked.disk.db.valid;
+    bool settled = to->v.home.name == machine_name_hash(m) && locked.disk.db.valid;
     to->v.saved = LS_SAVED_MISSING;
     machine_start(to, true);
     sites_run(m->world, SECOND_US / 4);

@@ -92,7 +92,7 @@ static void send_to(struct machine *m, const struct ls_uuid *id, const struct ls
 {
     struct machine *to = peer_by_id(m, id);
 
-    if (to == NULL || (msg->type == LS_MSG_JOIN && !machine_leads_to(m, to)) ||
+    if (to == NULL || (msg->type == LS_MSG_JOIN && !machine_may_ask(m, to)) ||
         (msg->type != LS_MSG_EPOCH && machine_ignores(m, to))) {
         return;
     }
@@ -173,7 +173,6 @@ static void connect_to(struct machine *m, const struct machine *peer)
     m->peers[peer->address] = (struct ls_start_peer){.id = peer->v.disk.id,
                                                      .incarnation = peer->v.disk.incarnation,
                                                      .up = true,
-                                                     .by_name = true,
                                                      .addr = peer->address_text,
                                                      .listed = m->site == peer->site &&
                                                                (m->list >> peer->address & 1) != 0};

@@ -31,6 +31,9 @@ enum plant {
     PLANT_DIAL_NO_MISSING,
     PLANT_DIAL_ALL_MISSING,
     PLANT_TRUST_AHEAD,
+    PLANT_KEEP_NOTHING, /* from here on, mistakes.c must find them */
+    PLANT_FORGET_HARDWARE,
+    PLANT_ASK_ANY_EPOCH,
     PLANT_COUNT,
 };
 
@@ -66,7 +69,7 @@ struct machine {
     struct ls_start_plan plan;
     struct ls_start_peers rule;
     struct ls_start_peer peers[MACHINES];
-    int64_t started_us, tell_us;
+    int64_t started_us, open_us, tell_us;
     bool welcomed, open, reported, paused, ends, has_data;
     struct ls_log_pos joined;
     uint64_t delivered, commit;
@@ -115,7 +118,8 @@ void sites_trace(const struct machine *m, const char *fmt, ...)
 void machine_start(struct machine *m, bool bootstrap);
 bool machine_has_member_at(struct machine *m, const struct machine *at);
 bool machine_dials(struct machine *m, const struct machine *to);
-bool machine_leads_to(struct machine *m, const struct machine *to);
+uint64_t machine_name_hash(const struct machine *m);
+bool machine_may_ask(struct machine *m, const struct machine *to);
 bool machine_may_receive(struct machine *m, const struct machine *from, const struct ls_msg *msg);
 bool machine_ignores(struct machine *m, const struct machine *peer);
 void machine_settle(struct machine *m);

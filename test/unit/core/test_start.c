@@ -348,7 +348,7 @@ static void test_leads_to(void **state)
         {.id = {{6}}, .group = ours, .epoch_id = later},
         {.id = {{7}}},
     };
-    const struct ls_start_scene now = {&two, p, 6, false};
+    const struct ls_start_scene now = {.config = &two, .peers = p, .count = 6};
     const struct ls_start_peers home = peers_of(0), away = peers_of(MOVED);
 
     (void)state;
@@ -358,31 +358,33 @@ static void test_leads_to(void **state)
     }
     const struct ls_start_peer clone = {
         .id = {{2}}, .addr = "c:1", .group = ours, .epoch_id = later};
-    assert_false(
-        ls_start_peers_leads_to(&home, &(struct ls_start_scene){&two, &clone, 1, false}, &clone));
+    assert_false(ls_start_peers_leads_to(
+        &home, &(struct ls_start_scene){.config = &two, .peers = &clone, .count = 1}, &clone));
 }
 
-static void test_leftover_entry(void **state)
+static void test_own_component_goes_first(void **state)
 {
-    struct ls_config config = two;
-    struct ls_start_peer p = {.listed = true, .addr = "c:1", .group = theirs, .epoch_id = later};
-    const struct ls_start_scene now = {&config, &p, 1, false};
-    const struct ls_start_peers home = peers_of(0), edited = peers_of(RELISTED);
+    struct ls_start_peer p[] = {
+        {.id = {{3}},
+         .up = true,
+         .listed = true,
+         .primary = true,
+         .group = ours,
+         .epoch_id = later},
+        {.id = {{2}}, .up = true, .addr = "b:1", .group = ours, .epoch_id = epoch},
+    };
+    struct ls_start_scene now = {.config = &two, .peers = p, .count = 2};
+    const struct ls_start_peers home = peers_of(0);
 
     (void)state;
-    config.format = LS_RECORD_FORMAT_LOWEST - 1;
-    assert_true(ls_start_peers_leads_to(&home, &now, &p));
-    config.format = LS_RECORD_FORMAT;
-    assert_false(ls_start_peers_leads_to(&home, &now, &p));
-    assert_true(ls_start_peers_leads_to(&edited, &now, &p));
-    p.addr = "b:1";
-    assert_true(ls_start_peers_leads_to(&home, &now, &p));
-    p.addr = "c:1";
-    p.by_name = true;
-    assert_true(ls_start_peers_leads_to(&home, &now, &p));
-    p.by_name = false;
-    p.group = ours;
-    assert_true(ls_start_peers_leads_to(&home, &now, &p));
+    assert_false(ls_start_peers_may_ask(&home, &now, &p[0]));
+    assert_true(ls_start_peers_may_ask(&home, &now, &p[1]));
+    now.list_tried = true;
+    assert_true(ls_start_peers_may_ask(&home, &now, &p[0]));
+    p[1].primary = true;
+    assert_false(ls_start_peers_may_ask(&home, &now, &p[0]));
+    now.waiting_us = 60000000; /* that peer is frozen */
+    assert_true(ls_start_peers_may_ask(&home, &now, &p[0]));
 }
 
 static bool dials_member(unsigned t, const struct ls_start_peer *listed, bool tried)
@@ -390,8 +392,9 @@ static bool dials_member(unsigned t, const struct ls_start_peer *listed, bool tr
     struct ls_start_peers s = peers_of(t);
     struct ls_config known = two;
 
-    (void)ls_start_peers_update(&s, &(struct ls_start_scene){&two, listed, listed != NULL, false},
-                                tried);
+    (void)ls_start_peers_update(
+        &s, &(struct ls_start_scene){
+                .config = &two, .peers = listed, .count = listed != NULL, .list_tried = tried});
     ls_start_peers_filter(&s, &known);
     return known.members[1].addr[0] != '\0';
 }
@@ -584,7 +587,7 @@ int main(void)
         cmocka_unit_test(test_admitted),
         cmocka_unit_test(test_in_place),
         cmocka_unit_test(test_never_admitted),
-        cmocka_unit_test(test_leftover_entry),
+        cmocka_unit_test(test_own_component_goes_first),
         cmocka_unit_test(test_the_list_goes_first),
         cmocka_unit_test(test_taken_over),
         cmocka_unit_test(test_rebuilt),
