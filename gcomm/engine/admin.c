@@ -5,7 +5,9 @@
 
 #include "gcomm/engine/internal.h"
 #include "gcomm/engine/loop.h"
+#include "gcomm/engine/old_release.h"
 #include "gcomm/engine/trust.h"
+#include "wsrep/base/logger.h"
 #include "wsrep/os/clock.h"
 
 #include <string.h>
@@ -127,6 +129,16 @@ enum ls_rc ls_engine_change_peer(struct ls_engine *e, const char *addr, bool add
     return put(e, &w, err);
 }
 
+static void end_force(struct ls_engine *e, bool failed)
+{
+    e->admin.forcing = false;
+    ls_mutex_lock(&e->mutex);
+    e->admin.force_ended = true;
+    e->admin.force_failed = failed;
+    ls_cond_broadcast(&e->state);
+    ls_mutex_unlock(&e->mutex);
+}
+
 static void perform(struct ls_engine *e, const struct admin_request *w)
 {
     struct ls_event ev = {.type = w->event};
@@ -154,10 +166,17 @@ static void perform(struct ls_engine *e, const struct admin_request *w)
                w->event == LS_EV_SWITCH_SITE) {
         ev.u.id = w->id;
     }
+    const bool forces = w->event == LS_EV_FORCE_PRIMARY || w->event == LS_EV_TAKE_OVER;
+    char why[LS_ADVICE_SIZE];
+    if (forces && engine_old_release_is_near(e, why)) {
+        ls_error_log("Not forming a primary component: %s", why);
+        end_force(e, true);
+        return;
+    }
     if (w->event == LS_EV_FORCE_PRIMARY) {
         engine_trust_leave_if_refused(e);
     }
-    e->admin.forcing |= w->event == LS_EV_FORCE_PRIMARY || w->event == LS_EV_TAKE_OVER;
+    e->admin.forcing |= forces;
     engine_step(e, &ev);
 }
 
@@ -167,15 +186,9 @@ static void report_force(struct ls_engine *e)
     struct ls_core_status st;
 
     ls_core_get_status(e->core, &st);
-    if (st.forcing) {
-        return;
+    if (!st.forcing) {
+        end_force(e, st.force_failed && !st.primary);
     }
-    e->admin.forcing = false;
-    ls_mutex_lock(&e->mutex);
-    e->admin.force_ended = true;
-    e->admin.force_failed = st.force_failed && !st.primary;
-    ls_cond_broadcast(&e->state);
-    ls_mutex_unlock(&e->mutex);
 }
 
 void engine_admin_take(struct ls_engine *e)

@@ -19,6 +19,7 @@
 #include "gcomm/core/expected.h"
 #include "gcomm/engine/internal.h"
 #include "gcomm/engine/loop.h"
+#include "gcomm/engine/old_release.h"
 #include "gcomm/engine/peers.h"
 #include "wsrep/base/logger.h"
 
@@ -167,7 +168,14 @@ static void conclude(struct ls_engine *e)
     int64_t waited_us = e->now_us - (e->bootstrap.probe_until_us - PROBE_LIMIT_US);
     long long seqno = ls_log_last(e->log).seqno;
     struct ls_core_status st;
+    char why[LS_ADVICE_SIZE];
 
+    if (engine_old_release_is_near(e, why) && !ends_at(e, &e->opt.alone_at)) {
+        e->bootstrap.probe_until_us = 0;
+        ls_error_log("Not bootstrapping the cluster: %s", why);
+        engine_finish(e, "a node of an earlier release is running, see above");
+        return;
+    }
     if (waited_us < RIVAL_LIMIT_US && has_rival(e)) {
         return;
     }

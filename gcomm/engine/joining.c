@@ -7,6 +7,7 @@
 
 #include "gcomm/engine/forming.h"
 #include "gcomm/engine/loop.h"
+#include "gcomm/engine/old_release.h"
 #include "gcomm/engine/peers.h"
 #include "gcomm/engine/recovery.h"
 #include "gcomm/log/evidence.h"
@@ -31,6 +32,7 @@ static const struct ls_config *current_config(const struct ls_engine *e)
 void engine_joining_start(struct ls_engine *e)
 {
     e->joining.started_us = e->joining.open_us = ls_clock_us();
+    engine_old_release_update(e);
     ls_start_peers_init(&e->joining.rule, &e->evidence, &e->plan, &e->identity.id,
                         current_config(e));
 }
@@ -127,12 +129,22 @@ static bool is_premature(const struct ls_engine *e, const struct engine_peer *p,
            join->u.join.last_commit.index > st.commit;
 }
 
+/* Rule 27. The nodes of an earlier release may have gone on without this one, in a later epoch. */
+static bool may_campaign(struct ls_engine *e)
+{
+    char why[LS_ADVICE_SIZE];
+
+    return !engine_old_release_is_outdated(e) ||
+           (e->joining.tried_us != 0 && !engine_old_release_is_near(e, why));
+}
+
 bool engine_joining_may_send(struct ls_engine *e, const struct ls_uuid *to,
                              const struct ls_msg *msg)
 {
     struct engine_peer *p = msg->type == LS_MSG_JOIN ? engine_peers_find(e, to) : NULL;
 
-    if (msg->type == LS_MSG_JOIN && !ls_forming_may_join(&e->forming.rule)) {
+    if ((msg->type == LS_MSG_JOIN && !ls_forming_may_join(&e->forming.rule)) ||
+        (msg->type == LS_MSG_VOTE_REQ && !may_campaign(e))) {
         return false;
     }
     if (p == NULL) {
@@ -324,8 +336,8 @@ bool engine_joining_may_receive(struct ls_engine *e, const struct ls_uuid *from,
         p->primary = msg->u.epoch.primary != 0;
         return true;
     }
-    return !engine_joining_ignores(e, from) && has_own_address(e, msg->u.welcome.config) &&
-           may_be_replaced(e, msg);
+    return !engine_joining_ignores(e, from) && engine_old_release_may_admit(e, from, msg) &&
+           has_own_address(e, msg->u.welcome.config) && may_be_replaced(e, msg);
 }
 
 /* ---- settling ---- */
@@ -456,6 +468,7 @@ void engine_joining_tick(struct ls_engine *e)
     struct joining *j = &e->joining;
 
     note_times(e);
+    engine_old_release_update(e);
     if (!e->left && !j->settled) {
         update_port(e);
     }

@@ -11,6 +11,7 @@
 #include "gcomm/engine/internal.h"
 #include "gcomm/engine/joining.h"
 #include "gcomm/engine/loop.h"
+#include "gcomm/engine/old_release.h"
 #include "gcomm/engine/peer_applied.h"
 #include "gcomm/engine/reports.h"
 #include "gcomm/engine/restart.h"
@@ -337,27 +338,28 @@ static void log_advice(const struct ls_engine *e, const struct line *missing,
     }
 }
 
-#define OBSTACLE_SIZE 300
-
-/* Describes an address that answers but yields no connection: it is not a Lockstep node, or it
- * refuses this node. Empty if there is none. */
-static void obstacle_text(const struct ls_engine *e, char out[OBSTACLE_SIZE])
+/* Describes an address that answers but yields no connection: it is not a Lockstep node, runs an
+ * earlier release, or refuses this node. Empty if there is none. */
+static void obstacle_text(const struct ls_engine *e, char out[LS_ADVICE_SIZE])
 {
     char at[100];
     bool galera;
     size_t count = ls_net_strangers(e->net, at, sizeof(at), &galera);
     const char *refusal = ls_net_refusal(e->net);
 
+    if (engine_old_release_is_near(e, out)) {
+        return;
+    }
     out[0] = '\0';
     if (count > 0) {
         snprintf(
-            out, OBSTACLE_SIZE, "%s %s%s", at,
+            out, LS_ADVICE_SIZE, "%s %s%s", at,
             count == 1 ? "answers, but not as a Lockstep node"
                        : "answer, but not as Lockstep nodes",
             galera ? " (Galera's protocol): stop all nodes, then change the provider on all of them"
                    : ": check wsrep_cluster_address");
     } else if (refusal != NULL) {
-        snprintf(out, OBSTACLE_SIZE, "no connection to %s", refusal);
+        snprintf(out, LS_ADVICE_SIZE, "no connection to %s", refusal);
     }
 }
 
@@ -461,7 +463,7 @@ void engine_peers_log_waiting(struct ls_engine *e)
     struct line renewed = {.len = 0};
     struct line here = {.len = 0};
     char text[LS_WAITING_TEXT_SIZE] = "";
-    char obstacle[OBSTACLE_SIZE];
+    char obstacle[LS_ADVICE_SIZE];
     struct ls_core_status st;
 
     ls_core_get_status(e->core, &st);
@@ -515,7 +517,7 @@ void engine_peers_update_advice(struct ls_engine *e)
     char advice[LS_ADVICE_SIZE] =
         "check that the other nodes are running and reachable, or bootstrap one";
     char at[LS_GTID_STR_SIZE];
-    char obstacle[OBSTACLE_SIZE];
+    char obstacle[LS_ADVICE_SIZE];
     struct ls_core_status st;
     bool refused = ls_net_is_refused(e->net);
 

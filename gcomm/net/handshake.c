@@ -20,6 +20,9 @@
 #include <string.h>
 
 #define PROBE_US 2000000
+#define OLD_RELEASE_US (LS_NET_PAUSE_REFUSED_US + 2000000) /* it is dialled again before that */
+/* Releases up to 0.7.0 begin their refusal of a newer node so, and send it no HELLO. */
+#define OLD_REFUSAL "no common protocol version"
 
 static void refuse(struct conn *c, uint8_t code, const char *text)
 {
@@ -56,7 +59,7 @@ static void send_hello(struct conn *c)
 {
     struct ls_net *net = c->net;
     uint8_t frame[LS_FRAME_HEADER_SIZE + LS_FRAME_HELLO_MAX];
-    struct ls_hello h = {.version_min = LS_WIRE_VERSION_MIN,
+    struct ls_hello h = {.version_min = net->lowest_version,
                          .version_max = LS_WIRE_VERSION_MAX,
                          .id = net->id,
                          .incarnation = net->incarnation,
@@ -452,6 +455,29 @@ void ls_handshake_pong(struct conn *c, uint64_t value)
 
 /* ---- HELLO in ---- */
 
+void ls_net_set_lowest_version(struct ls_net *net, uint8_t version)
+{
+    LS_ASSERT(version >= LS_WIRE_VERSION_MIN && version <= LS_WIRE_VERSION_MAX);
+    net->lowest_version = version;
+}
+
+const char *ls_net_old_release(const struct ls_net *net)
+{
+    return ls_clock_us() < net->old_release_until_us ? net->old_release : NULL;
+}
+
+/* `port`: where a node that has dialled this one listens. */
+static void note_old_release(const struct conn *c, uint16_t port)
+{
+    struct ls_net *net = c->net;
+
+    if (c->dialled ||
+        !ls_address_format(c->host, port, net->old_release, sizeof(net->old_release))) {
+        snprintf(net->old_release, sizeof(net->old_release), "%s", c->addr);
+    }
+    net->old_release_until_us = ls_clock_us() + OLD_RELEASE_US;
+}
+
 /* Checks version, cluster name and UUID. False: the connection was refused and closed. A node that
  * lacks the cluster's format may connect: it has to learn the epoch, or it would form a primary
  * component with other old nodes. The leader refuses to admit it (rule 27). */
@@ -459,12 +485,18 @@ static bool check_hello(struct conn *c, const struct ls_hello *h)
 {
     struct ls_net *net = c->net;
     char text[LS_REFUSED_TEXT_SIZE];
+    uint8_t code = LS_REFUSED_OTHER;
 
-    if (h->version_min > LS_WIRE_VERSION_MAX || h->version_max < LS_WIRE_VERSION_MIN) {
+    if (h->version_max < net->lowest_version && strcmp(h->cluster, net->cluster) == 0) {
+        note_old_release(c, h->port);
+        /* It cannot hear the epoch, but forms no primary component after this refusal. */
+        code = net->is_current && h->version_max < LS_WIRE_VERSION_MIN ? LS_REFUSED_REMOVED : code;
+    }
+    if (h->version_min > LS_WIRE_VERSION_MAX || h->version_max < net->lowest_version) {
         snprintf(text, sizeof(text),
-                 "no common protocol version: one node supports %u to %u, the other %u to %u. "
+                 "the protocol versions differ: one node supports %u to %u, the other %u to %u. "
                  "Upgrade the older node",
-                 (unsigned)h->version_min, (unsigned)h->version_max, LS_WIRE_VERSION_MIN,
+                 (unsigned)h->version_min, (unsigned)h->version_max, net->lowest_version,
                  LS_WIRE_VERSION_MAX);
     } else if (strcmp(h->cluster, net->cluster) != 0) {
         /* Do not reveal this cluster's name: without TLS, it is all that a node needs to be
@@ -489,7 +521,7 @@ static bool check_hello(struct conn *c, const struct ls_hello *h)
                  LS_UUID_STR(&net->id));
     }
     ls_net_warn(net, ls_conn_warn_key(c), "node '%s' at %s is refused: %s", h->name, c->addr, text);
-    refuse(c, LS_REFUSED_OTHER, text);
+    refuse(c, code, text);
     return false;
 }
 
@@ -693,6 +725,11 @@ static void handle_refused(struct conn *c, const uint8_t *body, size_t size)
             c->endpoint->pause_us = LS_NET_PAUSE_REFUSED_US;
         }
         c->dropped = true; /* an early retry would be refused too */
+    }
+    if (code == LS_REFUSED_OTHER && strncmp(text, OLD_REFUSAL, strlen(OLD_REFUSAL)) == 0 &&
+        c->endpoint != NULL &&
+        ((c->endpoint->sources | c->endpoint->named) & ~(unsigned)SOURCE_GOSSIP) != 0) {
+        note_old_release(c, 0);
     }
     if (code == LS_REFUSED_REMOVED) {
         ls_judge_refused(c, text);

@@ -235,6 +235,10 @@ struct ls_net {
     uint8_t segment;
     char site[LS_SITE_SIZE];
     bool compress;
+    uint8_t lowest_version;
+    bool is_current; /* the last configuration of ls_net_set_members() is not outdated */
+    char old_release[LS_TCP_ADDR_SIZE]; /* see ls_net_old_release(), */
+    int64_t old_release_until_us;       /* until this time */
     char listen_text[LS_ADDR_SIZE];
     struct ls_address listen;
     bool listen_default;

@@ -227,6 +227,7 @@ static enum ls_rc take_options(struct ls_net *net, const struct ls_net_options *
                                                      : opt->listen_addr);
     net->id = opt->id;
     net->incarnation = opt->incarnation;
+    net->lowest_version = LS_WIRE_VERSION_MIN;
     net->instance = ls_os_random();
     net->segment = opt->segment;
     snprintf(net->site, sizeof(net->site), "%s", opt->site != NULL ? opt->site : "");
@@ -384,6 +385,7 @@ void ls_net_set_members(struct ls_net *net, const struct ls_config *config)
     for (struct peer *p = net->peers; p != NULL; p = p->next) {
         p->member = false;
     }
+    net->is_current = config->format >= LS_RECORD_FORMAT_LOWEST;
     ls_dial_forget(net, SOURCE_MEMBER);
     for (uint32_t i = 0; i < config->count; i++) {
         if (!ls_uuid_equal(&config->members[i].id, &net->id)) {

@@ -142,6 +142,11 @@ const char *ls_net_refusal(struct ls_net *net);
 /* Whether no peer is connected and a listed or member address refuses this node repeatedly, as
  * another cluster or a node with another CA does. */
 bool ls_net_is_refused(const struct ls_net *net);
+/* Sets the lowest wire version of connections that are made from now on. */
+void ls_net_set_lowest_version(struct ls_net *net, uint8_t version);
+/* Returns the address of a node that has just failed to connect because its versions are too low,
+ * or NULL. It is a listed or member address, or the node has this cluster's name. */
+const char *ls_net_old_release(const struct ls_net *net);
 /* Removes one address from the user's list. An open connection is kept. */
 void ls_net_forget(struct ls_net *net, const char *addr);
 /* Sets the current members (copied; this node's entry is ignored). A member is always redialled, at

@@ -1,4 +1,4 @@
-/* The handshake agrees on a version whatever the cluster format is (rule 27). */
+/* Which versions the handshake agrees on, and how it refuses earlier ones (rule 27). */
 #include "test/unit/net/fixture.h"
 
 #include "gcomm/wire/frame.h"
@@ -34,7 +34,7 @@ static struct node *start_at(uint8_t id, uint16_t format)
 /* Connects as a node with the smaller UUID, which knows the versions up to this one. */
 static int greet(const struct node *n, uint8_t version_max)
 {
-    const struct ls_hello h = {.version_min = OLD,
+    const struct ls_hello h = {.version_min = 2,
                                .version_max = version_max,
                                .id = {.b = {[15] = 1}},
                                .cluster = "test",
@@ -102,10 +102,49 @@ static void test_node_behind_raise_connects(void **state)
     node_stop(raised);
 }
 
+static void ask_old_release(struct node *n, void *out)
+{
+    *(bool *)out = ls_net_old_release(n->net) != NULL;
+}
+
+static void offer_only_new(struct node *n, void *unused)
+{
+    ls_net_set_lowest_version(n->net, NEW);
+}
+
+/* Returns the code with which the node refuses a peer of that version, and stops the node. */
+static uint8_t refusal(struct node *n, uint8_t version)
+{
+    uint8_t bytes[LS_REFUSED_FRAME_MAX];
+    bool is_noted = false;
+    struct ls_frame f;
+    int fd = greet(n, version);
+
+    assert_true(raw_receive(fd, bytes, sizeof(bytes), 0) > LS_FRAME_HEADER_SIZE);
+    assert_int_equal(ls_frame_open(bytes, &f, NULL), LS_OK);
+    assert_int_equal(f.type, LS_FRAME_REFUSED);
+    node_call(n, ask_old_release, &is_noted);
+    assert_true(is_noted);
+    close(fd);
+    node_stop(n);
+    return bytes[LS_FRAME_HEADER_SIZE];
+}
+
+static void test_earlier_releases_are_refused(void **state)
+{
+    struct node *outdated = start_at(1, OLD - 1);
+
+    node_call(outdated, offer_only_new, NULL);
+    assert_int_equal(refusal(outdated, OLD), LS_REFUSED_OTHER);
+    assert_int_equal(refusal(node_start_id(1), OLD - 1), LS_REFUSED_OTHER);
+    assert_int_equal(refusal(start_at(1, OLD), OLD - 1), LS_REFUSED_REMOVED);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_accepted),
+        cmocka_unit_test(test_earlier_releases_are_refused),
         cmocka_unit_test(test_old_connects_after_raise),
         cmocka_unit_test(test_node_behind_raise_connects),
     };

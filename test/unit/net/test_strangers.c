@@ -366,7 +366,7 @@ static void test_other_version(void **state)
     send_hello(fd, &h);
     assert_true(wait_closed(fd));
     close(fd);
-    assert_true(log_wait("no common protocol version", 1));
+    assert_true(log_wait("the protocol versions differ", 1));
     pair_stop_unharmed(&p);
 }
 
