@@ -18,7 +18,7 @@ shows() { status "$1" "$2" | grep -qE "$3"; }
 hold() { local i; for i; do sql "$i" "SET GLOBAL max_error_count = 63" || return 1; done; }
 release() { local i; for i; do sql "$i" "SET GLOBAL max_error_count = 64" || return 1; done; }
 
-# Node1 is the writer. Node2 loads OLD_PROVIDER, if that is set.
+# Node1 is the writer.
 proxied_cluster() {
     local i wait="WHILE NEW.i = 1 AND @@GLOBAL.max_error_count = 63 DO DO SLEEP(0.1); END WHILE"
     [ -n "${LS_PLUGIN:-}" ] || must with_plugin
@@ -26,7 +26,7 @@ proxied_cluster() {
     must spaces_make 4
     must cluster_prepare 3
     must node_start 1 --wsrep-new-cluster
-    must node_start 2 ${OLD_PROVIDER:+"--wsrep-provider=$OLD_PROVIDER"}
+    must node_start 2
     must node_start 3
     must keys_table 1 t.k t.l
     must client 1 --delimiter=// -e "CREATE TABLE t.big (i INT PRIMARY KEY, n INT, c VARCHAR(200))//

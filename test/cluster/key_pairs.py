@@ -3,7 +3,7 @@
 second exactly if the server's own index takes the two for duplicates. Prints each pair for which that does not hold.
 
 Suites: `collations` (each one that the server has), `shapes` (types, composite and prefix keys, partitions), `foreign`,
-`ranges` (of integers), `changed` (definitions), `unread` (a definition), `older` (what older releases detect too),
+`ranges` (of integers), `changed` (definitions), `unread` (a definition),
 `protocols` (keys that servers make differently), `opaque` (foreign keys of UUID and the like),
 `secondary` (foreign keys to another index than the primary key).
 KEYS_SEED=N repeats the random choices."""
@@ -153,13 +153,6 @@ def collations(cluster):
 
 USUAL = ["latin1_swedish_ci", "utf8mb4_general_ci", "utf8mb4_bin", "utf8mb4_unicode_520_ci", "utf8mb4_uca1400_ai_ci"]
 USUAL += ["utf8mb4_uca1400_as_cs"]
-
-
-def older(cluster):
-    orders = [("'a'", "'a '"), ("'a '", "'a'"), ("'a b'", "'a b '"), ("'a b '", "'a b'"), ("'a b '", "'a b  '")]
-    race_collations(cluster, USUAL, [lambda two=two: two for two in orders], lambda name: False)
-    tables = [(f"n INT, s VARCHAR(8) COLLATE {c}, m INT, PRIMARY KEY (n, s, m))", "ntn", False) for c in USUAL[:3]]
-    race_tables(cluster, tables, 20)
 
 
 VALUES = {
@@ -364,7 +357,7 @@ def unread(cluster):
 
 def main():
     cluster = Cluster()
-    suites = (collations, shapes, foreign, secondary, protocols, opaque, ranges, changed, older, unread)
+    suites = (collations, shapes, foreign, secondary, protocols, opaque, ranges, changed, unread)
     for suite in sys.argv[3:]:
         {f.__name__: f for f in suites}[suite](cluster)
     print(f"{cluster.pairs} pairs, {cluster.equal} of them equal, {cluster.wrong} wrong (KEYS_SEED={SEED})")

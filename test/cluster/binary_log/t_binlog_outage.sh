@@ -41,10 +41,8 @@ done
 expect "no node has needed an SST" came_back_by_ist 1 2 3
 expect_same "each row is logged once, in a file that may have expired" "20 0 20" "$(logged 1 a) $(logged 2 a) $(logged 3 a)"
 
-for i in 1 2 3; do
-    must node_stop "$i"
-    must node_start "$i" "$old"
-done
+for i in 1 2 3; do must node_wipe "$i"; done
+release_launch
 outage b
 for i in 1 2 3; do days_pass "$i"; done
 for i in 1 2 3; do node_launch "$i" "$old"; done
@@ -74,6 +72,6 @@ expect_same "no row is logged again, and a new one is" "0 1" "$(logged "$source"
 expect_same "gtid_strict_mode is still on" 1 "$(sql "$source" "SELECT @@gtid_strict_mode")"
 for i in 1 2 3; do
     [ "$i" = "$source" ] || must node_start "$i"
-    expect_same "node$i has every row" 41 "$(rows "$i" "")"
+    expect_same "node$i has every row" 21 "$(rows "$i" "")"
 done
 expect "the cluster is healthy" eventually ctl_exits 0 1 status

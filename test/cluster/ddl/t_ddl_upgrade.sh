@@ -1,13 +1,8 @@
-# A cluster of release 0.2.0 is upgraded node by node, and its format is raised, while every running node sends DDL of each kind.
-# shellcheck shell=bash source=test/cluster/lib.sh
-. "$(dirname "$0")/lib.sh"
+# A cluster of the previous release is upgraded node by node, and its format is raised, while every running node sends DDL of each kind.
+# shellcheck shell=bash source=test/cluster/upgrades.sh
+. "$(dirname "$0")/upgrades.sh"
 test_begin
-must "$LS_ROOT/scripts/build-release" 983d4120
-must install -m 644 "$LS_ROOT/build/releases/983d4120/liblockstep.so" "$LS_WORK/old.so"
-old=--wsrep-provider=$LS_WORK/old.so
-must cluster_prepare 3
-must node_start 1 "$old" --wsrep-new-cluster
-for node in 2 3; do must node_start $node "$old"; done
+cluster_of_release $PREVIOUS
 must sql 1 "CREATE DATABASE d"
 
 # rounds NODE: plain, held, refused and idle statements, until it is told to end. Each round leaves a table, a view and an account.
@@ -48,8 +43,8 @@ for node in 1 2 3; do
     begin $node
 done
 must all_go_on
-must sql 1 "SET GLOBAL wsrep_provider_options = 'cluster.raise_format=5'"
-expect "DDL goes on at format 5" all_go_on
+must raise 1 10
+expect "DDL goes on at format 10" all_go_on
 for node in 1 2 3; do expect "each statement of node$node has ended as it should" end $node; done
 n=$(cat "$LS_WORK"/rounds[123] | wc -l)
 for node in 1 2 3; do expect_same "node$node has everything once, and nothing that was refused" "$n $n $n $n" "$(objects $node)"; done

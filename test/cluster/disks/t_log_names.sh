@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # The log's files are renamed when this release first starts on those of a released one, after a clean stop or a crash.
-# The released one still starts on them until the cluster format is raised, and refuses to afterwards.
+# The released one refuses to start on them afterwards.
 # shellcheck source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
 profile_without log_key "the old release has no such option"
@@ -19,14 +19,13 @@ rotate() {
     printf '%s\n' "$data/lockstep*.log {" "$1" "rotate 1" missingok "su $(stat -c '%U %G' "$data")" "}" >"$LS_WORK/rule" &&
         logrotate --force --state "$LS_WORK/rotated" "$LS_WORK/rule"
 }
-# restart WHAT STOP [ARG]: the only node returns with all rows, as the member that it was.
+# restart WHAT STOP: the only node returns with all rows, as the member that it was.
 restart() {
     local what=$1 stop=$2
-    shift 2
     must write 30
     must "$stop" 1
     log_mark 1
-    if [ "$stop" = node_stop ]; then must node_start 1 --wsrep-new-cluster "$@"; else must node_start 1 "$@"; fi
+    if [ "$stop" = node_stop ]; then must node_start 1 --wsrep-new-cluster; else must node_start 1; fi
     expect_same "$what" "$rows" "$(sql 1 "SELECT COUNT(*) FROM t.b")"
     expect "  with its log and identity" eval "! log_adds 1 'Not using the write-set log|new member id|has replaced'"
 }
@@ -47,17 +46,12 @@ for release in 4fc6e78 0a71a58; do
         rows=0
         restart "this release starts on the files of $release ($stop)" $stop
         expect "  and none of them ends in .log" has_no_plain_logs
-        restart "$release starts on them again" $stop "$old"
-        restart "and this release after it" $stop
-        expect "  none of them ends in .log" has_no_plain_logs
     done
-    restart "logrotate takes nothing, and $release finds all" rotate_and_kill "$old"
-    restart "so does this release" node_kill
 done
+restart "logrotate takes nothing" rotate_and_kill
 
-must sql 1 "SET GLOBAL wsrep_provider_options='cluster.raise_format=4'"
 only_identity_is_linked() { [ "$(find "$data" -type l -printf %f)" = lockstep-identity.log ]; }
-expect "once the format is raised, the segments have no old names" wait_until 30 only_identity_is_linked
+expect "the segments have no old names" only_identity_is_linked
 must rotate_and_kill 1
 before=$(cat "$data"/lockstep-*.sst | md5sum)
 for release in 4fc6e78 0a71a58; do

@@ -3,7 +3,6 @@
 # shellcheck source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
 test_begin
-NODE_OPTIONS="cluster.format=3" # at which the segments have links
 must cluster_prepare 2
 must node_start 1 --wsrep-new-cluster
 must keys_table 1 t.k
@@ -19,7 +18,7 @@ for method in rsync mariabackup; do
     must node_start 2 --wsrep-sst-method=$method
     must log_says 2 "SST received:"
     expect_same "$method keeps the joiner's files and brings none" "lockstep-8.log lockstep-8.sst" "$(cd "$joiner" && echo lockstep-?.*)"
-    expect "  the node has restored none" eval "! log_says 2 'written again|created again'"
+    expect "  the node has restored none" eval "! log_says 2 'written again'"
     must sql 2 "INSERT INTO t.k VALUES ('$method')"
     must node_stop 2
     log_mark 2

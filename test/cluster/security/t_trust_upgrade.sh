@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # A cluster that init and join of 0.2.0 have made: after the upgrade, remove revokes a node's CA and keeps its invitee, and the
-# CAs can be replaced. Before the format is raised, remove works as it did.
+# CAs can be replaced.
 # shellcheck source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
 . "$(dirname "$0")/ctl.sh"
@@ -18,17 +18,15 @@ must runs 0 1 init production
 must runs 0 2 join --yes "$(invitation 1)"
 must runs 0 3 join --yes "$(invitation 2)"
 
-upgrade() { server_down "$1" && machine_kill "$1" && unset "HOST_BUILD[$1]" && host_boot "$1" && server_up "$1"; }
+must runs 0 4 join "$(invitation 3 --arbitrator)"
+must runs 0 1 remove db4 --yes
+
+for i in 3 2 1; do must server_down $i; done
+upgrade() { machine_kill "$1" && unset "HOST_BUILD[$1]" && host_boot "$1" && server_up "$1"; }
 for i in 1 2 3; do must upgrade $i; done
-expect "an upgraded node invites one of 0.2.0" runs 0 4 join "$(invitation 3 --arbitrator)"
-expect "at format 4, remove works" runs 0 1 remove db4 --yes
-expect "and says what it cannot do" ctl_said "db4 may join again"
-expect "the CA is not replaced yet" unchanged 4 1 "upgrade-format" tls replace-ca
-expect "the timer's command changes nothing" unchanged 0 1 '"renewed": ?false' tls renew --if-due --json
-must runs 0 1 upgrade-format --yes
 for i in 2 4; do must keep_ca $i first; done
 must runs 0 1 remove db2 --yes --json
-expect "at format 5, it ends all three" ctl_json 'j["barred"] and j["key_revoked"] and j["login_changed"]'
+expect "remove ends all three" ctl_json 'j["barred"] and j["key_revoked"] and j["login_changed"]'
 expect "that CA admits no one" guest_is_refused 2 first 3
 must server_down 3
 expect "its invitee restarts" server_up 3

@@ -54,7 +54,9 @@ nodes_differ() {
 must wait_until 60 nodes_differ
 touch "$LS_WORK/stop"
 wait "${writers[@]}"
-for i in 1 2 3; do must node_stop $i && must node_start $i; done
+for i in 1 2 3; do must node_stop $i; done
+for i in 1 2 3; do node_launch $i; done
+for i in 1 2 3; do must node_wait $i; done
 
 # step NODE FILE HEADING REGEX: runs that command of the file's section, as root on the node's machine.
 step() (

@@ -1,47 +1,39 @@
 # shellcheck shell=bash
-# A cluster of the first release is upgraded node by node under load. It keeps its format and the way back until an
+# A cluster of the previous release is upgraded node by node under load. It keeps its format and the way back until an
 # operator raises the format, which is refused while a member is too old. After that the old release stays out.
 # shellcheck source=test/cluster/upgrades.sh
 . "$(dirname "$0")/upgrades.sh"
-profile_without log_key "the old release has no such option"
 test_begin
 must with_plugin
-cluster_of_release 4fc6e78
+cluster_of_release $PREVIOUS
 
 swap stop 1 2
 swap kill 2 1
-expect "the cluster keeps its format" has_format 1 2
-expect_same "the status names the obstacle" "node node3 supports only format 2" "$(status 1 lockstep_format_obstacle)"
-expect_same "and what raising would enable" "streaming replication, read leases" \
-    "$(status 1 lockstep_format_enables | cut -d, -f1,2)"
+expect "the cluster keeps its format" has_format 1 9
+expect_same "the status names the obstacle" "node node3 supports only format 9" "$(status 1 lockstep_format_obstacle)"
+expect "and what raising would enable" is_value "$(status 1 lockstep_format_enables)"
 for i in 1 3; do
     expect "lockstepctl on node$i shows old and new nodes" eventually ctl_exits 0 "$i" status --json
     expect "as members" ctl_json '[(n["name"], n["member"], n["sql"]) for n in j["nodes"]] == [("node%d" % i, True, True) for i in (1, 2, 3)]'
     expect "and does not raise the format" ctl_exits 4 "$i" upgrade-format --yes
 done
-expect "raising is refused" eval '! raise 2 3'
-expect "with the node's name" log_says 2 "Not raising the cluster format to 3: node node3 supports only format 2"
-expect "a fragment gets an error that clients do not retry" refused 1105 1 \
-    "SET wsrep_trx_fragment_size=1; INSERT INTO t.s (trx, n) VALUES ('early', 1)"
-expect "and the log says what to do" log_says 1 "streaming replication needs cluster format 3"
+expect "raising is refused" eval '! raise 2 10'
+expect "with the node's name" log_says 2 "Not raising the cluster format to 10: node node3 supports only format 9"
 swap stop 3 1
 
 # All are new. Neither an outage nor a bootstrap takes the way back.
 for i in 3 2 1; do must node_stop "$i"; done
 must cluster_launch
-expect "a bootstrap keeps the format" has_format 1 2
+expect "a bootstrap keeps the format" has_format 1 9
 swap kill 3 1 "$old"
 swap stop 3 2
 
 leader=$(status 1 lockstep_leader | tr -dc 0-9)
 view=$(status 1 wsrep_cluster_conf_id)
-expect "a follower can raise it" raise $((leader % 3 + 1)) 3
-for i in 1 2 3; do expect "node$i has format 3" wait_until 10 has_format "$i" 3; done
+expect "a follower can raise it" raise $((leader % 3 + 1)) 10
+for i in 1 2 3; do expect "node$i has format 10" wait_until 10 has_format "$i" 10; done
 expect_same "without a view" "$view" "$(status 1 wsrep_cluster_conf_id)"
-expect "it cannot be lowered" eval '! raise 1 2'
-must stream_open late 2
-expect "streaming works" answers late COMMIT
-expect "on all nodes" has_rows late 3 "1 2 3"
+expect "it cannot be lowered" eval '! raise 1 9'
 
 must node_stop 3
 log_mark 1 2 3

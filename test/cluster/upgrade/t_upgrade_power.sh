@@ -1,14 +1,11 @@
-# All nodes lose power in the middle of a rolling upgrade from 0.4.0, whose nodes commit early and sync InnoDB, while the new ones do neither.
+# All nodes lose power in the middle of a rolling upgrade.
 # shellcheck shell=bash source=test/cluster/upgrades.sh
 . "$(dirname "$0")/upgrades.sh"
-# shellcheck source=test/cluster/doctor.sh
-. "$(dirname "$0")/doctor.sh"
 NODE_CNF="innodb-flush-log-at-trx-commit=1"
 test_begin
 must with_plugin
-cluster_of_release 8ca7683f 700
+cluster_of_release $PREVIOUS 700
 swap stop 1 2
-advised differences "cluster.managed is" "Use cluster.managed=yes on all nodes"
 
 for i in 1 2; do load_start "cut$i" "$i" t.k; done
 for i in 1 2; do must load_grows "cut$i"; done
@@ -20,5 +17,4 @@ for i in 1 2 3; do must node_wait "$i" 120; done
 for i in 1 2; do expect "nothing that node$i has acknowledged is lost" nothing_lost "cut$i" 3 t.k; done
 
 swap stop 3 2
-cured
 expect "all nodes have the same rows" tables_equal "1 2 3" t.k

@@ -1,4 +1,4 @@
-# A rolling upgrade from 0.5.0 never has two writers, and none only while it moves. Raising the format does not move it.
+# A rolling upgrade never has two writers, and none only while it moves. Raising the format does not move it.
 # shellcheck shell=bash source=test/cluster/upgrades.sh
 . "$(dirname "$0")/upgrades.sh"
 # shellcheck source=test/cluster/one_writer.sh
@@ -6,7 +6,7 @@
 test_begin
 must with_plugin
 must spaces_make 3
-cluster_of_release 7bb769e1
+cluster_of_release $PREVIOUS
 for i in 1 2 3; do must health_start $i; done
 writers_watch
 GAP_MS=3000 # as long as HAProxy holds a new connection
@@ -28,20 +28,16 @@ replace() {
     expect "soon" [ "$gap" -lt $GAP_MS ]
 }
 
-say "  0.5.0 alone"
-replace kill 1 "$old"
 replace stop 1
-say "  mixed"
 replace stop 2
 replace kill 1
 replace stop 3
 
 say "  the format is raised"
 must wait_until 20 has_writer
-writer=$(health_writer)
 since=$(writers_now)
 expect "upgrade-format works" ctl_exits 0 1 upgrade-format --yes
-expect "the cluster appoints the leader" wait_until 10 log_says 2 "node$writer is the writer: it was the writer when the cluster format was raised"
+for i in 1 2 3; do must wait_until 10 has_format "$i" 10; done
 sleep 1
 read -r _ moves _ gap <<<"$(writers_judged "$since")"
 say "    $gap ms without a writer"
