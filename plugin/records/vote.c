@@ -7,6 +7,12 @@
 #include <stdio.h>
 
 #define SERVER_ERROR_MAX 4999
+/* A value that names a failure: 40 bits of "LSERR", 8 of flags, 16 of the error. */
+#define NAMED_TAG UINT64_C(0x4c53455252)
+#define TAG_SHIFT 24
+#define NAMED_LOCAL UINT64_C(0x10000)
+#define NAMED_TRACELESS UINT64_C(0x20000)
+#define ERROR_MASK 0xffffU
 
 bool ls_vote_encode(const struct ls_vote *v, struct ls_writer *w)
 {
@@ -48,21 +54,37 @@ size_t ls_vote_hidden_text(unsigned error, char out[LS_VOTE_HIDDEN_SIZE])
     return (size_t)snprintf(out, LS_VOTE_HIDDEN_SIZE, "Killed, Error_code: %u;", error);
 }
 
-/* 0: it is no hidden error. */
-static unsigned hidden_error_of(uint64_t value)
+uint64_t ls_vote_of_failure(struct ls_vote_failure f)
 {
-    char text[LS_VOTE_HIDDEN_SIZE];
-    unsigned error = value != LS_VOTE_SUCCESS ? SERVER_ERROR_MAX : 0;
-
-    while (error > 0 && ls_vote_of_error(text, ls_vote_hidden_text(error, text)) != value) {
-        error--;
-    }
-    return error;
+    return NAMED_TAG << TAG_SHIFT | (f.is_local ? NAMED_LOCAL : 0) |
+           (f.is_traceless ? NAMED_TRACELESS : 0) | (f.error & ERROR_MASK);
 }
 
-bool ls_vote_is_hidden(uint64_t value)
+static bool is_named(uint64_t value)
 {
-    return hidden_error_of(value) != 0;
+    return value >> TAG_SHIFT == NAMED_TAG;
+}
+
+struct ls_vote_failure ls_vote_failure_of(uint64_t value)
+{
+    return is_named(value) ? (struct ls_vote_failure){(unsigned)(value & ERROR_MASK),
+                                                      (value & NAMED_LOCAL) != 0,
+                                                      (value & NAMED_TRACELESS) != 0}
+                           : (struct ls_vote_failure){0};
+}
+
+bool ls_vote_is_void(uint64_t result)
+{
+    const struct ls_vote_failure f = ls_vote_failure_of(result);
+
+    return f.is_local && f.is_traceless;
+}
+
+static bool is_hidden(uint64_t value, unsigned error)
+{
+    char text[LS_VOTE_HIDDEN_SIZE];
+
+    return ls_vote_of_error(text, ls_vote_hidden_text(error, text)) == value;
 }
 
 /* The server's text for a statement includes its NUL. */
@@ -71,10 +93,35 @@ static bool is_passed(uint64_t value, unsigned error)
     char text[LS_VOTE_HIDDEN_SIZE];
     const size_t len = (size_t)snprintf(text, sizeof(text), " Error_code: %u;", error);
 
-    return error != 0 && ls_vote_of_error(text, len + 1) == value;
+    return ls_vote_of_error(text, len + 1) == value;
+}
+
+unsigned ls_vote_error(uint64_t value)
+{
+    if (value == LS_VOTE_SUCCESS || is_named(value)) {
+        return ls_vote_failure_of(value).error;
+    }
+    unsigned error = SERVER_ERROR_MAX;
+
+    while (error > 0 && !is_hidden(value, error) && !is_passed(value, error)) {
+        error--;
+    }
+    return error;
+}
+
+bool ls_vote_is_hidden(uint64_t value)
+{
+    const unsigned error = ls_vote_error(value);
+
+    return error != 0 && (is_named(value) || is_hidden(value, error));
 }
 
 bool ls_vote_is_alike(uint64_t a, uint64_t b)
 {
-    return a == b || is_passed(a, hidden_error_of(b)) || is_passed(b, hidden_error_of(a));
+    if (a == b || a == LS_VOTE_SUCCESS || b == LS_VOTE_SUCCESS) {
+        return a == b;
+    }
+    const unsigned error = ls_vote_error(a);
+
+    return error != 0 && error == ls_vote_error(b);
 }

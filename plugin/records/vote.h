@@ -6,7 +6,7 @@
 #include "wsrep/base/error.h"
 #include "wsrep/base/uuid.h"
 
-#define LS_VOTE_SUCCESS 0 /* else the hash of an error */
+#define LS_VOTE_SUCCESS 0 /* any other value is the hash of an error, or names a failure */
 
 /* The payload of an LS_ENTRY_RECORD of the kind LS_RECORD_KIND_VOTE. */
 struct ls_vote {
@@ -26,10 +26,31 @@ uint64_t ls_vote_of_error(const void *text, size_t size);
 /* The text of a statement's error that the server has not passed to the provider. Returns its
  * length. */
 size_t ls_vote_hidden_text(unsigned error, char out[LS_VOTE_HIDDEN_SIZE]);
-/* Whether the value stands for such a text. These two try all error numbers, so they are slow. */
+
+/* From this format on, a value can name a failure in place of hashing its text. */
+#define LS_FORMAT_NAMED_FAILURES 10
+
+struct ls_vote_failure {
+    unsigned error;    /* the server's number, below 65536 */
+    bool is_local;     /* it says nothing about the data, and never counts against a success */
+    bool is_traceless; /* the write-set has changed nothing on that node */
+};
+
+/* Returns the value that names this failure. */
+uint64_t ls_vote_of_failure(struct ls_vote_failure f);
+/* Returns the failure that the value names; all zero for success or a hash. */
+struct ls_vote_failure ls_vote_failure_of(uint64_t value);
+/* Whether this result says that no node could apply the write-set, and none has changed. A later
+ * reader of the log skips even a statement then. */
+bool ls_vote_is_void(uint64_t result);
+
+/* The next three try all error numbers on a hash, so they are slow. */
+
+/* Whether the value names a failure, or stands for a text of ls_vote_hidden_text(). */
 bool ls_vote_is_hidden(uint64_t value);
-/* Whether the values are equal, or stand for one error that one server has hidden and the other has
- * passed on, as with different values of wsrep_ignore_apply_errors. */
+/* Returns the one error that the value stands for; 0: none, or the hash of a longer text. */
+unsigned ls_vote_error(uint64_t value);
+/* Whether the values are equal, or stand for the same error in different ways. */
 bool ls_vote_is_alike(uint64_t a, uint64_t b);
 
 #endif

@@ -125,6 +125,7 @@ ls_test(test_lock_pace SOURCES provider/test_lock_pace.c LINK ls_provider PkgCon
 ls_test(test_ranges SOURCES provider/test_ranges.c LINK ls_provider PkgConfig::CMOCKA)
 ls_test(test_ballot SOURCES provider/test_ballot.c LINK ls_provider PkgConfig::CMOCKA)
 ls_test(test_error_rule SOURCES provider/test_error_rule.c LINK ls_provider PkgConfig::CMOCKA)
+ls_test(test_failure_rule SOURCES provider/test_failure_rule.c LINK ls_provider PkgConfig::CMOCKA)
 ls_test(test_clearances SOURCES provider/test_clearances.c LINK ls_provider PkgConfig::CMOCKA)
 ls_test(test_builds SOURCES provider/test_builds.c LINK ls_provider PkgConfig::CMOCKA)
 ls_test(test_ddl_step SOURCES provider/test_ddl_step.c LINK ls_provider PkgConfig::CMOCKA)

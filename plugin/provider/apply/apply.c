@@ -166,7 +166,8 @@ bool ls_apply_present(struct ls_provider *p, void *recv_ctx, const wsrep_ws_hand
 bool ls_apply_replay(struct ls_provider *p, void *trx_ctx, const wsrep_ws_handle_t *handle,
                      uint32_t flags, const wsrep_buf_t *data, const wsrep_trx_meta_t *meta)
 {
-    struct ls_retry retry = {meta->gtid.seqno, flags, {data->ptr, data->len}, .is_replay = true};
+    struct ls_retry retry = {
+        meta->gtid.seqno, flags, {data->ptr, data->len}, .is_replay = true, .provider = p};
     wsrep_bool_t exit_loop = false;
     bool ok;
 
@@ -215,16 +216,32 @@ static bool attempt_rows(struct ls_provider *p, const struct ls_builder_call *c,
     return ok;
 }
 
+/* Has the server store only the position, as for a write-set that has failed certification. */
+static bool skip_rows(struct ls_provider *p, const struct ls_builder_call *c,
+                      struct ls_retry *retry)
+{
+    retry->flags |= LS_WS_ROLLBACK;
+    ls_running_fragment(false);
+    ls_retry_begin(retry);
+    return ls_apply_present(p, c->recv_ctx, c->handle, retry->flags, &(wsrep_buf_t){NULL, 0},
+                            &c->meta, c->exit_loop);
+}
+
 static bool present_rows(struct ls_provider *p, const struct ls_builder_call *c,
                          const struct ls_remote *r)
 {
-    struct ls_retry retry = {
-        .seqno = r->seqno, .flags = c->flags, .rows = r->rows, .after_crash = r->after_crash};
+    struct ls_retry retry = {.seqno = r->seqno,
+                             .flags = c->flags,
+                             .rows = r->rows,
+                             .after_crash = r->after_crash,
+                             .provider = p,
+                             .origin = r->writer,
+                             .incarnation = r->incarnation};
     bool ok, exits = false;
 
     do {
         ls_build_guard_yield_to_rows(p, c->data);
-        ok = attempt_rows(p, c, r, &retry);
+        ok = ls_retry_gives_up(&retry) ? skip_rows(p, c, &retry) : attempt_rows(p, c, r, &retry);
         exits = exits || *c->exit_loop;
     } while (ls_retry_end(p, &retry));
     *c->exit_loop = exits;
@@ -236,11 +253,7 @@ static bool attempt_statement(struct ls_provider *p, const struct ls_builder_cal
                               struct ls_remote_toi *t, struct ls_retry *retry)
 {
     ls_retry_begin(retry);
-    if (retry->failures > 0 && ls_retry_is_voted_down(retry)) {
-        ls_info("The DDL statement with seqno %lld has failed for the cluster too, so this node "
-                "gives it up",
-                (long long)t->run.seqno);
-        ls_votes_skip(p, t->run.seqno);
+    if (ls_retry_gives_up(retry)) {
         t->skipped = true;
         return ls_builder_present_nothing(p, c);
     }
@@ -351,6 +364,7 @@ static bool call_server(struct ls_provider *p, void *recv_ctx, const struct ls_i
     meta.depends_on = item->depends_on;
     if (isolated) {
         r->toi.run.origin = item->origin;
+        r->toi.run.incarnation = item->incarnation;
     }
     if (isolated && !ls_remote_toi_decide(p, recv_ctx, &view, &r->toi, &data)) {
         return false;

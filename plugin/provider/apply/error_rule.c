@@ -12,6 +12,7 @@
 #define CODE_LABEL " Error_code: "
 #define ERRNO_LABEL "(Errcode: "
 #define CODE_DIGITS 5
+#define FIRST_SERVER_ERROR 1000 /* those of its file layer and of the storage engines lie below */
 #define IS_AMONG(code, list) is_among(code, list, sizeof(list) / sizeof((list)[0]))
 
 /* Beside those of ls_refusal_is_of_rows(). */
@@ -210,20 +211,29 @@ bool ls_error_is_shortage(unsigned code, const char *message)
                             : IS_AMONG(code, of_shortage) || is_file_refused(code, message);
 }
 
-bool ls_error_is_local_to_ddl(unsigned code, const char *message)
+/* In every language the server prints such a number before its meaning: 13 "Permission denied". */
+static unsigned quoted_code(const char *message)
 {
-    static const unsigned of_engine[] = {/* beside those of a shortage */
-                                         EACCES, EROFS, ENFILE, EFBIG,
-                                         /* InnoDB's temporary file; memory; a data or index file */
-                                         LS_DB_TEMP_FILE_WRITE_FAIL, LS_HA_ERR_OUT_OF_MEM,
-                                         LS_HA_ERR_RECORD_FILE_FULL, LS_HA_ERR_INDEX_FILE_FULL};
-    static const unsigned of_server[] = {LS_EE_OUT_OF_FILERESOURCES, LS_ER_CANT_CREATE_FILE,
-                                         LS_ER_CANT_OPEN_FILE, LS_ER_OUT_OF_SORTMEMORY,
-                                         LS_ER_TEMP_FILE_WRITE_FAILURE}; /* files, or a sort */
+    for (const char *at = message; (at = strstr(at, " \"")) != NULL; at++) {
+        const char *digits = at;
 
-    return (code != LS_ER_OPTION_PREVENTS_STATEMENT && ls_error_is_shortage(code, message)) ||
-           (is_wrapper(code) ? IS_AMONG(wrapped_code(code, message), of_engine)
-                             : IS_AMONG(code, of_server));
+        while (digits > message && digits[-1] >= '0' && digits[-1] <= '9') {
+            digits--;
+        }
+        if (digits < at && digits > message && digits[-1] == ' ') {
+            return (unsigned)strtoul(digits, NULL, 10);
+        }
+    }
+    return 0;
+}
+
+bool ls_error_is_of_system(unsigned code, const char *message)
+{
+    const unsigned quoted = quoted_code(message);
+
+    return code < FIRST_SERVER_ERROR || is_wrapper(code) || IS_AMONG(code, of_shortage) ||
+           code == LS_ER_OUT_OF_SORTMEMORY || code == LS_ER_TEMP_FILE_WRITE_FAILURE ||
+           (quoted != 0 && ls_error_cause_of(quoted, "") == LS_CAUSE_LOCAL);
 }
 
 enum ls_error_cause ls_error_cause_of(unsigned code, const char *message)

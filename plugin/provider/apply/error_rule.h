@@ -1,5 +1,4 @@
-/* Decides what follows when the server cannot apply rows, for rule 26 (votes on errors). It uses no
- * clock and no lock. */
+/* Says what an error of the server can mean, for failure_rule.h. It uses no clock and no lock. */
 #ifndef LS_PROVIDER_APPLY_ERROR_RULE_H
 #define LS_PROVIDER_APPLY_ERROR_RULE_H
 
@@ -8,9 +7,9 @@
 
 /* Of several errors, the one that comes last here decides. */
 enum ls_error_cause {
-    LS_CAUSE_DATA,   /* any node with the same rows and definitions has it: it goes to the vote */
-    LS_CAUSE_LOCAL,  /* a limit, a shortage or anything unknown: the rows are applied again */
-    LS_CAUSE_DAMAGE, /* a table of this node is corrupt, which waiting does not fix */
+    LS_CAUSE_DATA,   /* any node with the same rows and definitions has it */
+    LS_CAUSE_LOCAL,  /* a limit, a shortage or anything unknown */
+    LS_CAUSE_DAMAGE, /* of this node, and waiting does not fix it: a corrupt table, say */
 };
 
 /* Returns the cause of one error. Some numbers only wrap the storage engine's, which is read from
@@ -20,8 +19,9 @@ enum ls_error_cause ls_error_cause_of(unsigned code, const char *message);
 /* Whether the error is known to come from a limit or a shortage, and never from damage. */
 bool ls_error_is_shortage(unsigned code, const char *message);
 
-/* Whether DDL is known to get the error from its node's disks, memory or limits. */
-bool ls_error_is_local_to_ddl(unsigned code, const char *message);
+/* Whether an error of the cause LS_CAUSE_LOCAL comes from a shortage, the operating system or a
+ * storage engine, and so cannot be a mistake in a statement's text. */
+bool ls_error_is_of_system(unsigned code, const char *message);
 
 /* Returns the cause that the server's report on a failed write-set shows. That lists warnings too,
  * and quotes users' values, so it is only for a failure for which the server has raised no error.

@@ -47,6 +47,11 @@ static struct engines engines_of(struct ls_piece events)
     return found;
 }
 
+bool ls_other_engines_are_in(struct ls_piece events)
+{
+    return engines_of(events).other;
+}
+
 static bool is_outside_innodb(void *ctx, const struct ls_row_event *e)
 {
     struct engines found = {0};

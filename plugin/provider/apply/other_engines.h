@@ -27,6 +27,8 @@ void *ls_other_engines_leave_out(wsrep_buf_t *data);
 /* Whether a snapshot that was made at a seqno up to `upto` may have rows of this write-set. */
 bool ls_other_engines_in_snapshot(struct ls_piece events, uint32_t flags, int64_t seqno,
                                   int64_t upto);
+/* Whether these events have such rows. */
+bool ls_other_engines_are_in(struct ls_piece events);
 /* Whether committing these events moves InnoDB's position. */
 bool ls_other_engines_beside_innodb(struct ls_piece events);
 /* Whether this node may have such rows of r->rows, from a snapshot or from its last process. */

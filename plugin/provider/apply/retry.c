@@ -2,12 +2,11 @@
  * their cause to node/stall.h. */
 #include "plugin/provider/apply/retry.h"
 
+#include "plugin/binlog/ctas.h"
 #include "plugin/provider/apply/context.h"
-#include "plugin/provider/apply/error_rule.h"
+#include "plugin/provider/apply/leftover_table.h"
 #include "plugin/provider/apply/other_engines.h"
-#include "plugin/provider/apply/votes.h"
 #include "plugin/provider/ddl/applier.h"
-#include "plugin/provider/ddl/local_failure.h"
 #include "plugin/provider/mariadb/hooks/stored_position.h"
 #include "plugin/provider/mariadb/server/abi/server.h"
 #include "plugin/provider/mariadb/server/applier/apply_failure.h"
@@ -15,13 +14,9 @@
 #include "plugin/provider/node/fatal.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/stall.h"
-#include "plugin/records/vote.h"
-#include "plugin/server/constants.h"
 
 #include "wsrep/base/logger.h"
 #include "wsrep/os/clock.h"
-
-#include <stdio.h>
 
 #define FIRST_PAUSE_US INT64_C(100000)
 #define DOUBLINGS 5 /* the server logs each failure, and dumps the write-set to a file */
@@ -44,19 +39,36 @@ static const struct ls_raised_error *deciding_error(enum ls_error_cause *cause)
     return found;
 }
 
-/* Returns why the rows cannot be applied again; NULL: they can. */
-static const char *obstacle(const struct ls_retry *r)
+/* A replay leaves out its rows outside InnoDB. The table of a CREATE TABLE ... SELECT is replaced
+ * by the next attempt, or dropped. */
+static enum ls_trace trace_of(const struct ls_retry *r)
 {
-    if ((r->flags & LS_WS_TRX_START) == 0) {
-        return "the server has rolled back the earlier fragments of its transaction";
+    if (r->is_replay) {
+        return LS_TRACE_NONE;
     }
-    if (!ls_stored_position_is_hooked()) {
-        return "this server stores the position of a failed write-set";
+    if (!ls_other_engines_can_overwrite(r->rows)) {
+        return LS_TRACE_LEFT;
     }
-    if (!r->is_replay && !ls_other_engines_can_overwrite(r->rows)) {
-        return "it may have left rows in a table outside InnoDB that has no primary key";
-    }
-    return NULL;
+    return ls_ctas_is_in(r->rows.data, r->rows.len) || !ls_other_engines_are_in(r->rows)
+               ? LS_TRACE_NONE
+               : LS_TRACE_COVERED;
+}
+
+/* The server rolls the earlier fragments of a stream back with a failed one. */
+static struct ls_failure failure_of_rows(const struct ls_retry *r)
+{
+    enum ls_error_cause cause = LS_CAUSE_LOCAL;
+    const struct ls_raised_error *e = deciding_error(&cause);
+
+    return (struct ls_failure){
+        .seqno = r->seqno,
+        .error = e != NULL ? e->code : 0,
+        .origin = r->origin,
+        .incarnation = r->incarnation,
+        .own = {.cause = cause,
+                .trace = trace_of(r),
+                .can_repeat = (r->flags & LS_WS_TRX_START) != 0 && ls_stored_position_is_hooked(),
+                .has_client = r->is_replay}};
 }
 
 /* The server may have cleared a raised error, and gone on. */
@@ -65,12 +77,43 @@ static bool has_failed(const struct ls_retry *r)
     return r->is_replay ? ls_session_error() != 0 : ls_apply_failure_is_seen(false);
 }
 
+/* Returns the message of the error for which the attempt is repeated. */
+static const char *message_of(const struct ls_retry *r)
+{
+    enum ls_error_cause cause = LS_CAUSE_LOCAL;
+    const struct ls_raised_error *e = deciding_error(&cause);
+
+    return r->statement != NULL ? r->statement->watch.text : e != NULL ? e->message : "";
+}
+
+/* Asks the rule about r->failure, which may take as long as the other nodes do. */
+static bool withholds(struct ls_retry *r)
+{
+    const unsigned code = r->failure.error;
+    const char *message = message_of(r);
+
+    if (!ls_failure_is_curable(&r->failure.own)) {
+        return false;
+    }
+    /* Any other message may quote a row, which the status must not show. */
+    ls_stall_note_error(r->provider, r->seqno, code,
+                        r->statement != NULL || ls_error_is_shortage(code, message)
+                            ? message
+                            : "see the error log");
+    r->is_withheld = ls_votes_settle_early(r->provider, &r->failure);
+    return r->is_withheld;
+}
+
 static bool withholds_statement(void)
 {
     const struct ls_remote_toi *t = current->statement;
 
-    current->is_withheld = ls_ddl_has_failed_locally(current->provider, &t->run, t->watch.error);
-    return current->is_withheld;
+    if (!ls_remote_toi_needs_vote(t, t->watch.error)) {
+        return false;
+    }
+    current->failure =
+        ls_ddl_failure_of(current->provider, &t->run, t->watch.error, t->watch.text, NULL);
+    return withholds(current);
 }
 
 void ls_retry_begin(struct ls_retry *r)
@@ -92,10 +135,13 @@ bool ls_retry_withholds_position(void)
 
     if (e == NULL || current->statement != NULL || cause != LS_CAUSE_LOCAL ||
         (current->after_crash && !ls_error_is_shortage(e->code, e->message)) ||
-        !has_failed(current) || obstacle(current) != NULL) {
+        !has_failed(current)) {
         return false;
     }
-    current->is_withheld = true;
+    current->failure = failure_of_rows(current);
+    if (!withholds(current)) {
+        return false;
+    }
     ls_stored_position_discard(true);
     return true;
 }
@@ -130,34 +176,41 @@ static bool is_ending(struct ls_provider *p)
     return closing || atomic_load(&p->state.inconsistent) || ls_server_is_shutting_down();
 }
 
-static bool is_vote_of(uint64_t result, unsigned error)
+/* Returns false if the node has left. */
+static bool drop_leftover(struct ls_provider *p, const struct ls_retry *r)
 {
-    char text[LS_VOTE_HIDDEN_SIZE];
+    const bool is_gone = ls_leftover_table_drop(r->rows);
 
-    return ls_vote_is_alike(result, ls_vote_of_error(text, ls_vote_hidden_text(error, text)));
+    if (!is_gone) {
+        ls_fatal_diverge(p, "CREATE TABLE ... SELECT has failed on all nodes, and this node cannot "
+                            "drop its table");
+    }
+    return is_gone;
 }
 
-/* A failure to swap the tables leaves traces in InnoDB's memory, so this node must have it too. A
- * database that this node has emptied must be empty on the others. */
-bool ls_retry_is_voted_down(const struct ls_retry *r)
+bool ls_retry_gives_up(const struct ls_retry *r)
 {
-    uint64_t result;
+    const bool gives_up = r->failures > 0 ? ls_votes_release(r->provider, &r->failure)
+                                          : r->statement != NULL && !r->statement->finishes &&
+                                                ls_votes_voided(r->provider, r->seqno);
 
-    return r->statement != NULL && ls_votes_failed_with(r->provider, r->seqno, &result) &&
-           (r->statement->run.replaces_database ? is_vote_of(result, LS_ER_DB_DROP_RMDIR)
-                                                : !is_vote_of(result, LS_ER_ERROR_ON_RENAME));
+    if (gives_up) {
+        ls_info("Seqno %lld has failed for the cluster, so this node gives it up",
+                (long long)r->seqno);
+        ls_votes_skip(r->provider, r->seqno);
+        (void)drop_leftover(r->provider, r);
+    }
+    return gives_up;
 }
 
 /* Returns false if the node ends first. */
-static bool pause_after(struct ls_provider *p, const struct ls_retry *r, unsigned failures)
+static bool pause_after(struct ls_provider *p, unsigned failures)
 {
     const int64_t until_us =
         ls_clock_us() + (FIRST_PAUSE_US << (failures < DOUBLINGS ? failures : DOUBLINGS));
 
     while (!is_ending(p)) {
-        const bool awaits_vote =
-            r->statement != NULL && ls_votes_second_origin(p, r->seqno, &r->statement->run.origin);
-        if (!awaits_vote && (ls_clock_us() >= until_us || ls_retry_is_voted_down(r))) {
+        if (ls_clock_us() >= until_us) {
             return true;
         }
         ls_thread_sleep(POLL_US);
@@ -165,22 +218,13 @@ static bool pause_after(struct ls_provider *p, const struct ls_retry *r, unsigne
     return false;
 }
 
-static void report_failure(struct ls_provider *p, const struct ls_retry *r)
+static void report_failure(const struct ls_retry *r)
 {
-    enum ls_error_cause cause = LS_CAUSE_LOCAL;
-    const struct ls_raised_error *e =
-        r->statement != NULL ? ls_apply_failure_error(0) : deciding_error(&cause);
-
-    /* Any other message may quote a row, which the status must not show. */
-    ls_stall_note_error(p, r->seqno, e->code,
-                        r->statement != NULL || ls_error_is_shortage(e->code, e->message)
-                            ? e->message
-                            : "see the error log");
     if (r->failures == 0) {
         ls_warn("Seqno %lld has failed on this node with error %u (%s), which does not depend on "
                 "the data. It is applied again until it succeeds, and later commits on this node "
                 "wait for it. Remove the cause if it lasts",
-                (long long)r->seqno, e->code, e->message);
+                (long long)r->seqno, r->failure.error, message_of(r));
     }
 }
 
@@ -201,9 +245,9 @@ bool ls_retry_end(struct ls_provider *p, struct ls_retry *r)
     if (r->statement != NULL) {
         ls_gtid_counter_restore(&r->statement->run.gtids);
     }
-    report_failure(p, r);
+    report_failure(r);
     ls_server_wait_begin();
-    const bool goes_on = pause_after(p, r, r->failures++);
+    const bool goes_on = pause_after(p, r->failures++);
     ls_server_wait_end();
     if (goes_on) {
         (void)ls_server_forget_kill();
@@ -214,26 +258,18 @@ bool ls_retry_end(struct ls_provider *p, struct ls_retry *r)
     return goes_on;
 }
 
-bool ls_retry_leaves_to_vote(struct ls_provider *p, int64_t seqno, const wsrep_buf_t *error)
+enum ls_failure_step ls_retry_settle(struct ls_provider *p, struct ls_failure f)
 {
     enum ls_error_cause cause = LS_CAUSE_LOCAL;
     const struct ls_raised_error *e = deciding_error(&cause);
-    char why[LS_RAISED_MESSAGE_SIZE + 200];
 
-    if (e == NULL) {
-        cause = ls_error_cause_of_report(error->ptr, error->len);
+    f.error = e != NULL ? e->code : 0;
+    f.own.cause = e != NULL ? cause : ls_error_cause_of_report(f.report->ptr, f.report->len);
+    f.own.trace = current != NULL ? trace_of(current) : LS_TRACE_LEFT;
+    const enum ls_failure_step step = ls_votes_settle(p, &f);
+    if (step == LS_STEP_ACCEPT && f.own.cause != LS_CAUSE_DATA && current != NULL &&
+        !drop_leftover(p, current)) {
+        return LS_STEP_LEAVE;
     }
-    if (cause == LS_CAUSE_DATA) {
-        return true;
-    }
-    const char *reason = current != NULL ? obstacle(current) : NULL;
-    snprintf(why, sizeof(why),
-             "seqno %lld has failed on this node (%s). That is no reason for a vote, and it cannot "
-             "be applied again: %s",
-             (long long)seqno, e != NULL ? e->message : "see above",
-             cause == LS_CAUSE_DAMAGE ? "a table is corrupt"
-             : reason != NULL         ? reason
-                                      : "the server has stored its position");
-    ls_fatal_diverge(p, why);
-    return false;
+    return step;
 }

@@ -1,7 +1,7 @@
 /* Applies rows again after an error that says nothing about the data; see rule 26 (votes on
  * errors). The server has rolled them back, and orders an empty transaction in their place. That
  * one stores no position and does not pass the commit order, so the node is stalled until an
- * attempt succeeds. DDL that has changed nothing is repeated in the same way (ddl/local_failure.h).
+ * attempt succeeds. A TOI statement is repeated in the same way. failure_rule.h says when.
  *
  *     do {
  *         ls_retry_begin(&retry);
@@ -9,6 +9,8 @@
  *     } while (ls_retry_end(p, &retry)); */
 #ifndef LS_PROVIDER_APPLY_RETRY_H
 #define LS_PROVIDER_APPLY_RETRY_H
+
+#include "plugin/provider/apply/votes.h"
 
 #include "wsrep/api/wsrep_api.h"
 #include "wsrep/base/hash.h"
@@ -25,12 +27,15 @@ struct ls_retry {
     uint32_t flags;       /* of the write-set */
     struct ls_piece rows; /* its events */
     bool is_replay;
-    bool after_crash;             /* reapply.h then takes all errors but known shortages */
-    struct ls_provider *provider; /* these two only for a TOI statement */
-    struct ls_remote_toi *statement;
-    unsigned failures; /* the attempts that have failed so far */
-    bool is_withheld;  /* this attempt has a local error, so its position is not stored */
-    bool has_failed;   /* the server has confirmed that */
+    bool after_crash; /* reapply.h then takes all errors but known shortages */
+    struct ls_provider *provider;
+    struct ls_uuid origin; /* of an applier's rows, like the next */
+    uint64_t incarnation;
+    struct ls_remote_toi *statement; /* NULL for rows */
+    unsigned failures;               /* the attempts that have failed so far */
+    struct ls_failure failure;       /* of the last one */
+    bool is_withheld; /* this attempt has a local error, so its position is not stored */
+    bool has_failed;  /* the server has confirmed that */
 };
 
 /* Begins an attempt on this thread. */
@@ -39,8 +44,9 @@ void ls_retry_begin(struct ls_retry *r);
  * disconnects first, it applies nothing from this seqno on, and keeps its position. */
 bool ls_retry_end(struct ls_provider *p, struct ls_retry *r);
 
-/* Whether the cluster has decided that this statement fails, and changes no node. */
-bool ls_retry_is_voted_down(const struct ls_retry *r);
+/* Returns true if the write-set has failed for the cluster, and needs no further attempt. It then
+ * counts as having failed here, and the server must only store its position. */
+bool ls_retry_gives_up(const struct ls_retry *r);
 
 /* Returns true if this thread's attempt will be repeated, and then keeps the server from storing a
  * position. Call it when the server enters the commit order. */
@@ -53,8 +59,8 @@ bool ls_retry_takes_error(const wsrep_buf_t *error);
  * order. */
 bool ls_retry_bars_commit(struct ls_provider *p, int64_t seqno);
 
-/* Whether the error of this thread's rows depends on the data, and so goes to the vote. If not, and
- * they cannot be applied again, the node leaves for an SST without a vote. */
-bool ls_retry_leaves_to_vote(struct ls_provider *p, int64_t seqno, const wsrep_buf_t *error);
+/* Calls ls_votes_settle() for this thread's rows, whose position the server has stored. It fills in
+ * the error, its cause and the trace; f.report must be set. */
+enum ls_failure_step ls_retry_settle(struct ls_provider *p, struct ls_failure f);
 
 #endif

@@ -1,5 +1,6 @@
 /* Inconsistency voting. If a write-set fails on a minority, those nodes are inconsistent and
- * leave. If it fails alike on a majority it counts nowhere, and nodes that applied it leave.
+ * leave. If it fails alike on a majority because of the data, it counts nowhere, and nodes that
+ * applied it leave.
  * Without a vote, one node with a different table could make all other nodes leave. */
 #include "plugin/provider/apply/votes.h"
 
@@ -11,6 +12,7 @@
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/replica.h"
 #include "plugin/provider/order/ballot.h"
+#include "plugin/server/constants.h"
 
 #include "sst/donor/request.h"
 #include "wsrep/base/alloc.h"
@@ -141,6 +143,9 @@ static uint64_t own_value(const struct ls_provider *p, const struct ls_voting *v
     }
     if (v->ballot.seqno <= p->apply->votes.before) {
         ls_ballot_get(&v->ballot, &p->apply->votes.by, &value);
+        if (v->decided && ls_vote_failure_of(value).is_local) {
+            value = v->result; /* that member has passed the seqno only in agreement with it */
+        }
     } else if (was_dropped(&p->apply->votes, v->ballot.seqno)) {
         value = v->decided
                     ? v->result
@@ -268,7 +273,23 @@ void ls_votes_applied(struct ls_provider *p)
 static bool has_dissent(const struct ls_ballot *b, uint64_t result)
 {
     for (uint32_t i = 0; i < b->count; i++) {
-        if (!ls_vote_is_alike(b->votes[i].value, result)) {
+        if (!ls_vote_failure_of(b->votes[i].value).is_local &&
+            !ls_vote_is_alike(b->votes[i].value, result)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool is_of_data(uint64_t value)
+{
+    return value != LS_VOTE_SUCCESS && !ls_vote_failure_of(value).is_local;
+}
+
+static bool has_error_of_data(const struct ls_ballot *b)
+{
+    for (uint32_t i = 0; i < b->count; i++) {
+        if (is_of_data(b->votes[i].value)) {
             return true;
         }
     }
@@ -282,8 +303,11 @@ static void log_vote(struct ls_provider *p, const struct ls_entry *e, const stru
     int at_index = ls_config_index_of(&p->cluster.config, &e->sub.origin);
     struct ls_gtid at = {.uuid = p->cluster.group, .seqno = v->seqno};
     char gtid[LS_GTID_STR_SIZE], value[32] = "success";
+    const struct ls_vote_failure named = ls_vote_failure_of(v->value);
 
-    if (v->value != LS_VOTE_SUCCESS) {
+    if (named.error != 0) {
+        snprintf(value, sizeof(value), "%serror %u", named.is_local ? "local " : "", named.error);
+    } else if (v->value != LS_VOTE_SUCCESS) {
         snprintf(value, sizeof(value), "error %016llx", (unsigned long long)v->value);
     }
     if (e->index <= p->apply->votes.known_upto) {
@@ -303,8 +327,10 @@ static void log_vote(struct ls_provider *p, const struct ls_entry *e, const stru
     }
     ls_info("Member %d(%s) %s vote on %s,%016llx: %s", at_index,
             at_index >= 0 ? p->cluster.config.members[at_index].name : "that has left",
-            first ? "initiates" : "responds to", ls_gtid_format(&at, gtid),
-            (unsigned long long)v->value, value);
+            first            ? "initiates"
+            : named.is_local ? "abstains from"
+                             : "responds to",
+            ls_gtid_format(&at, gtid), (unsigned long long)v->value, value);
 }
 
 /* Counts the origin of the rows as having them if it cannot answer, as when it is paused as a
@@ -342,6 +368,55 @@ static bool may_overrule(const struct ls_provider *p, const struct ls_voting *ow
     return !atomic_load(&p->state.inconsistent) && ls_ballot_may_overrule(&s, ls_clock_us());
 }
 
+enum origin_state {
+    ORIGIN_AWAITED,
+    ORIGIN_MAY_HAVE_ANSWERED, /* with OK */
+    ORIGIN_HAS_FAILED,
+};
+
+/* An origin that is gone may have acknowledged the write-set. But a mistake in a statement's text
+ * must not stall the cluster then, and no error of the system is one. A restarted origin may have
+ * lost rows that it had committed, but never a statement. `lock` is held. */
+static enum origin_state origin_state(const struct ls_provider *p, const struct ls_ballot *b,
+                                      const struct ls_uuid *origin, uint64_t incarnation,
+                                      const struct ls_own_outcome *own)
+{
+    const struct ls_member *m = ls_config_find(&p->cluster.config, origin);
+    const bool is_restarted = m != NULL && m->incarnation != incarnation;
+    uint64_t value;
+
+    if (own->has_client || b->seqno <= p->settings.vote_upto) {
+        return ORIGIN_HAS_FAILED;
+    }
+    if (ls_ballot_get(b, origin, &value)) {
+        return value != LS_VOTE_SUCCESS && (own->is_statement || !is_restarted)
+                   ? ORIGIN_HAS_FAILED
+                   : ORIGIN_MAY_HAVE_ANSWERED;
+    }
+    if (m != NULL && !is_restarted) {
+        return ORIGIN_AWAITED;
+    }
+    return own->is_statement && !own->is_of_system ? ORIGIN_HAS_FAILED : ORIGIN_MAY_HAVE_ANSWERED;
+}
+
+/* Only a node on which the write-set has failed knows its origin. `lock` is held. */
+static bool decide_unapplied(const struct ls_provider *p, const struct ls_voting *v, bool late,
+                             uint64_t *result)
+{
+    const enum origin_state origin =
+        v->failed ? origin_state(p, &v->ballot, &v->origin, v->incarnation, &v->outcome)
+                  : ORIGIN_AWAITED;
+    const struct ls_ballot_terms terms = {.late = late,
+                                          .lacks_ok = origin == ORIGIN_HAS_FAILED,
+                                          .majority_suffices = v->outcome.is_statement &&
+                                                               !v->outcome.is_of_system &&
+                                                               p->settings.vote_policy == 0};
+
+    return origin != ORIGIN_AWAITED &&
+           ls_ballot_decide_unapplied(&v->ballot, &p->cluster.config, &terms, result) &&
+           (!late || *result == LS_VOTE_SUCCESS || may_overrule(p, v));
+}
+
 /* Counts a vote from the log. True if this node should submit *result: the outcome has become
  * certain, which makes every member submit it, or a node that asks again has missed it. `lock` is
  * held. */
@@ -353,7 +428,7 @@ static bool take_vote(struct ls_provider *p, const struct ls_entry *e, struct ls
     bool past = e->index < p->cluster.known_upto;
 
     if (!again) {
-        log_vote(p, e, vote, v->ballot.count == 0);
+        log_vote(p, e, vote, is_of_data(vote->value) && !has_error_of_data(&v->ballot));
         ls_ballot_add(&v->ballot, &e->sub.origin, vote->value);
     }
     if (!ls_uuid_is_zero(&vote->writer)) { /* the origin is gone, and counts as having the rows */
@@ -367,6 +442,9 @@ static bool take_vote(struct ls_provider *p, const struct ls_entry *e, struct ls
     bool late = ls_clock_us() - v->since_us > LS_VOTE_LATE_US;
     if (late) {
         count_silent_writer(p, v);
+    }
+    if (decide_unapplied(p, v, late, &result->value)) {
+        return true;
     }
     /* Without the nodes that do not answer, only a node that has the error may declare it the
      * result: only such a node knows the origin of the rows. */
@@ -430,58 +508,37 @@ void ls_votes_retract(struct ls_provider *p, const struct ls_entry *e)
     ls_mutex_unlock(&p->lock);
 }
 
-bool ls_votes_failed(struct ls_provider *p, int64_t seqno)
-{
-    uint64_t result;
-
-    return ls_votes_failed_with(p, seqno, &result);
-}
-
-bool ls_votes_failed_with(struct ls_provider *p, int64_t seqno, uint64_t *result)
+/* Returns the result on a write-set that is not applied yet; success if there is none. */
+static uint64_t result_on(struct ls_provider *p, int64_t seqno)
 {
     if (atomic_load(&p->apply->votes.next) > seqno) {
-        return false;
+        return LS_VOTE_SUCCESS;
     }
     ls_mutex_lock(&p->lock);
     const struct ls_voting *v = find(p, seqno);
-    bool failed = v != NULL && v->decided && v->result != LS_VOTE_SUCCESS;
-    *result = failed ? v->result : LS_VOTE_SUCCESS;
+    const uint64_t result = v != NULL && v->decided ? v->result : LS_VOTE_SUCCESS;
     ls_mutex_unlock(&p->lock);
-    return failed;
+    return result;
+}
+
+bool ls_votes_failed(struct ls_provider *p, int64_t seqno)
+{
+    return result_on(p, seqno) != LS_VOTE_SUCCESS;
+}
+
+bool ls_votes_voided(struct ls_provider *p, int64_t seqno)
+{
+    return ls_vote_is_void(result_on(p, seqno));
 }
 
 bool ls_votes_disputed(struct ls_provider *p, int64_t seqno)
 {
     ls_mutex_lock(&p->lock);
     const struct ls_voting *v = find(p, seqno);
-    bool disputed = v != NULL && v->decided && v->result != LS_VOTE_SUCCESS;
-    for (uint32_t i = 0; v != NULL && !v->decided && i < v->ballot.count; i++) {
-        disputed = disputed || v->ballot.votes[i].value != LS_VOTE_SUCCESS;
-    }
+    const bool disputed =
+        v != NULL && (v->decided ? v->result != LS_VOTE_SUCCESS : has_error_of_data(&v->ballot));
     ls_mutex_unlock(&p->lock);
     return disputed;
-}
-
-/* No client has got an OK then. Without these votes, a statement that fits on no node would stall
- * them all. The vote binds this node to nothing: it follows the result. */
-bool ls_votes_second_origin(struct ls_provider *p, int64_t seqno, const struct ls_uuid *origin)
-{
-    struct ls_vote own = {.seqno = seqno, .value = LS_VOTE_SUCCESS};
-
-    ls_mutex_lock(&p->lock);
-    const struct ls_voting *v = find(p, seqno);
-    const bool is_open = v != NULL && !v->decided;
-    const bool has_voted = is_open && ls_ballot_get(&v->ballot, &p->cluster.self, NULL);
-    bool votes = is_open && !has_voted && ls_clock_us() - v->since_us > LS_VOTE_LATE_US &&
-                 !follows_own_question(p, v) && ls_ballot_get(&v->ballot, origin, &own.value);
-    for (uint32_t i = 0; votes && i < v->ballot.count; i++) {
-        votes = v->ballot.votes[i].value != LS_VOTE_SUCCESS;
-    }
-    ls_mutex_unlock(&p->lock);
-    if (votes) {
-        submit(p, &own);
-    }
-    return votes || has_voted;
 }
 
 void ls_votes_skip(struct ls_provider *p, int64_t seqno)
@@ -599,99 +656,269 @@ static bool await_result(struct ls_provider *p, int64_t seqno)
  * write-set. */
 static bool was_restarted(const struct ls_provider *p, const struct ls_failure *f)
 {
-    const struct ls_member *m = ls_config_find(&p->cluster.config, &f->writer);
+    const struct ls_member *m = ls_config_find(&p->cluster.config, &f->origin);
 
     return m != NULL && m->incarnation != f->incarnation;
 }
 
+/* Returns the value that cluster format 9 has for this failure. It depends on warnings too. */
+static uint64_t hash_of(const struct ls_failure *f)
+{
+    char text[LS_VOTE_HIDDEN_SIZE];
+
+    return f->report != NULL ? ls_vote_of_error(f->report->ptr, f->report->len)
+                             : ls_vote_of_error(text, ls_vote_hidden_text(f->error, text));
+}
+
+static bool names_failures(const struct ls_provider *p)
+{
+    return p->cluster.config.format >= LS_FORMAT_NAMED_FAILURES;
+}
+
+/* The report on rows names the row, so that nodes which differ in two ways form no majority. `lock`
+ * is held. */
+static uint64_t value_of(const struct ls_provider *p, const struct ls_failure *f)
+{
+    const bool is_local = f->own.cause != LS_CAUSE_DATA;
+
+    if (!names_failures(p) || !(is_local || (f->own.is_statement && f->error != 0))) {
+        return hash_of(f);
+    }
+    return ls_vote_of_failure((struct ls_vote_failure){
+        f->error != 0 ? f->error : LS_ER_UNKNOWN_ERROR, is_local, f->own.trace == LS_TRACE_NONE});
+}
+
+/* A hash does not say what its failure has left. A statement that has left nothing here has left
+ * nothing there either, unless it has failed to swap its tables. */
+static struct ls_others describe_result(uint64_t result, const struct ls_failure *f)
+{
+    const struct ls_vote_failure named = ls_vote_failure_of(result);
+    const unsigned error = ls_vote_error(result);
+
+    if (result == LS_VOTE_SUCCESS) {
+        return (struct ls_others){.state = LS_OTHERS_APPLIED};
+    }
+    return (struct ls_others){.state = LS_OTHERS_FAILED,
+                              .is_alike = ls_vote_is_alike(result, hash_of(f)) ||
+                                          (f->own.is_statement && error != 0 && error == f->error),
+                              .is_local = named.is_local,
+                              .is_traceless = named.error != 0 ? named.is_traceless
+                                                               : error != LS_ER_ERROR_ON_RENAME};
+}
+
+/* At cluster format 9 a vote counts against the nodes that have yet to succeed, so those get some
+ * time. `lock` is held. */
+static struct ls_others others_of(struct ls_provider *p, const struct ls_failure *f)
+{
+    const struct ls_voting *v = find(p, f->seqno);
+    const struct ls_ballot none = {.seqno = f->seqno};
+    struct ls_others o = {.take_local = names_failures(p)};
+
+    if (v != NULL && v->decided) {
+        return describe_result(v->result, f);
+    }
+    if (origin_state(p, v != NULL ? &v->ballot : &none, &f->origin, f->incarnation, &f->own) ==
+            ORIGIN_HAS_FAILED &&
+        (o.take_local || (v != NULL && ls_clock_us() - v->since_us > LS_VOTE_LATE_US))) {
+        o.state = LS_OTHERS_ORIGIN_FAILED;
+    }
+    return o;
+}
+
 /* `lock` is held. */
-static void note_error(struct ls_provider *p, const struct ls_failure *f)
+static enum ls_failure_step judge(struct ls_provider *p, const struct ls_failure *f)
+{
+    const struct ls_others others = others_of(p, f);
+
+    return ls_failure_rule(&f->own, &others);
+}
+
+bool ls_votes_release(struct ls_provider *p, const struct ls_failure *f)
+{
+    ls_mutex_lock(&p->lock);
+    const bool releases = judge(p, f) == LS_STEP_ACCEPT;
+    ls_mutex_unlock(&p->lock);
+    return releases;
+}
+
+/* `lock` is held. */
+static struct ls_voting *note_error(struct ls_provider *p, const struct ls_failure *f)
 {
     struct ls_voting *v = find_or_begin(p, f->seqno);
 
     v->failed = true;
-    v->own = ls_vote_of_error(f->error->ptr, f->error->len);
-    v->writer = was_restarted(p, f) ? ls_uuid_zero : f->writer;
-    v->compared = v->compared || f->again;
+    v->own = value_of(p, f);
+    v->writer = f->own.is_statement || was_restarted(p, f) ? ls_uuid_zero : f->origin;
+    v->origin = f->origin;
+    v->incarnation = f->incarnation;
+    v->outcome = f->own;
+    return v;
 }
 
-static bool vote_on(struct ls_provider *p, const struct ls_failure *f, bool *decided)
+static const char *gtid_of(struct ls_provider *p, int64_t seqno, char out[LS_GTID_STR_SIZE])
 {
     ls_mutex_lock(&p->lock);
-    struct ls_voting *v = find(p, f->seqno);
-    struct ls_vote own = {.seqno = f->seqno, .value = v->own};
+    const struct ls_gtid at = {p->cluster.group, seqno};
+    ls_mutex_unlock(&p->lock);
+    return ls_gtid_format(&at, out);
+}
+
+static void leave_after(struct ls_provider *p, const struct ls_failure *f, bool has_result)
+{
+    char gtid[LS_GTID_STR_SIZE], why[LS_GTID_STR_SIZE + 200];
+
+    gtid_of(p, f->seqno, gtid);
+    if (f->own.cause == LS_CAUSE_DATA) {
+        snprintf(why, sizeof(why), "%s failed on this node, %s", gtid,
+                 has_result ? "but not on a majority of the nodes"
+                            : "and there is no primary component to vote on it");
+    } else {
+        snprintf(why, sizeof(why),
+                 "%s failed on this node for a reason of its own (see above), and cannot be "
+                 "applied again: %s",
+                 gtid,
+                 f->own.cause == LS_CAUSE_DAMAGE ? "a table is corrupt, or a setting forbids it"
+                 : f->own.trace == LS_TRACE_LEFT ? "it may have taken effect in part"
+                 : !f->own.can_repeat            ? "the server cannot take its position back"
+                                                 : "waiting does not cure that error");
+    }
+    ls_fatal_diverge(p, why);
+}
+
+/* Orders this node's error, and returns the step that follows from the result, or from its lack. A
+ * statement that passes without a result keeps its mark. */
+static enum ls_failure_step vote_on(struct ls_provider *p, const struct ls_failure *f)
+{
+    /* An applier that can still repeat it has the statement's own mark, and never passes so. */
+    const bool holds = f->own.is_statement && (f->own.has_client || !f->own.can_repeat);
+    char gtid[LS_GTID_STR_SIZE];
+
+    ls_info("Write-set %s failed on this %s", gtid_of(p, f->seqno, gtid),
+            ls_replica_is(p)                ? "replica. Waiting for the voters' outcome."
+            : f->own.cause == LS_CAUSE_DATA ? "node. Starting an inconsistency vote."
+                                            : "node. Asking for the other nodes' outcomes.");
+    if (holds) {
+        ls_ddl_mark_hold(p, f->seqno);
+    }
+    atomic_fetch_add(&p->gate.votes_awaited, 1);
+    ls_gate_resume(p);
+    ls_mutex_lock(&p->lock);
+    struct ls_voting *v = note_error(p, f);
+    const struct ls_vote own = {.seqno = f->seqno, .value = v->own};
     v->asks = v->awaited = true;
-    bool its_turn = !follows_own_question(p, v); /* else ls_votes_ask_again() asks */
+    const bool its_turn = !follows_own_question(p, v); /* else ls_votes_ask_again() asks */
     ls_mutex_unlock(&p->lock);
     if (its_turn) {
         submit(p, &own);
     }
     ls_mutex_lock(&p->lock);
-    *decided = await_result(p, f->seqno);
+    const bool decided = await_result(p, f->seqno);
+    const struct ls_others silent = {
+        .state = ls_link_is_closing(p->link.state) ? LS_OTHERS_CLOSED : LS_OTHERS_CUT_OFF};
+    const enum ls_failure_step step = decided ? judge(p, f) : ls_failure_rule(&f->own, &silent);
+    const bool marks = holds && !decided && step == LS_STEP_ACCEPT;
     v = find(p, f->seqno);
-    /* At a shutdown it stays open: ls_votes_left_open(). */
-    bool accepted = *decided ? ls_vote_is_alike(v->result, v->own)
-                             : f->statement || ls_link_is_closing(p->link.state);
-    if (f->must_repeat != NULL && *decided && v->result == LS_VOTE_SUCCESS) {
-        *f->must_repeat = true;
-        v->failed = false;
-    }
     v->awaited = false;
-    v->compared = *decided;
-    v->marks = f->statement && !*decided;
+    v->marks = marks;
     note_next(p);
     ls_mutex_unlock(&p->lock);
-    if (*decided && accepted && ls_replica_is(p)) {
-        order(p, &own); /* as in ls_votes_skip() */
-    }
-    return accepted;
-}
-
-bool ls_votes_accept(struct ls_provider *p, const struct ls_failure *f)
-{
-    struct ls_gtid at = {.seqno = f->seqno};
-    char gtid[LS_GTID_STR_SIZE];
-    bool decided;
-
-    ls_mutex_lock(&p->lock);
-    at.uuid = p->cluster.group;
-    note_error(p, f);
-    ls_mutex_unlock(&p->lock);
-    if (f->again) { /* a failure to re-apply says nothing about the other nodes' data */
-        return true;
-    }
-    ls_gtid_format(&at, gtid);
-    if (ls_replica_is(p)) {
-        ls_info("Write-set %s failed on this replica. Waiting for the voters' outcome.", gtid);
-    } else {
-        ls_info("Write-set %s failed on this node. Starting an inconsistency vote.", gtid);
-    }
-    if (f->statement) {
-        ls_ddl_mark_hold(p, f->seqno);
-    }
-    atomic_fetch_add(&p->gate.votes_awaited, 1);
-    ls_gate_resume(p);
-    bool accepted = vote_on(p, f, &decided);
     atomic_fetch_sub(&p->gate.votes_awaited, 1);
     ls_gate_recheck(p);
-    if (f->must_repeat != NULL && *f->must_repeat) {
-        ls_warn("The DDL statement %s has failed on this node for a local reason, and has "
-                "succeeded on other nodes. This node executes it again until it succeeds, and "
-                "closes its client's connection",
-                gtid);
-    } else if (accepted) {
-        ls_info("%s: %s", gtid,
-                decided ? "a majority has the same error, so no node applies it"
-                        : "no vote is possible without a primary component, so it stays open");
-    } else {
-        char why[LS_GTID_STR_SIZE + 96];
-        snprintf(why, sizeof(why), "%s failed on this node, %s", gtid,
-                 decided ? "but not on a majority of the nodes"
-                         : "and there is no primary component to vote on it");
-        ls_fatal_diverge(p, why);
+    if (holds && !marks && step == LS_STEP_LEAVE) {
+        leave_after(p, f, decided); /* before the mark ends */
     }
-    if (f->statement && decided) {
+    if (holds && !marks) {
         ls_ddl_mark_release(p);
     }
-    return accepted;
+    return step;
+}
+
+/* The next attempt has an outcome of its own, which is compared with the result in turn. */
+static void forget_error(struct ls_provider *p, int64_t seqno)
+{
+    ls_mutex_lock(&p->lock);
+    struct ls_voting *v = find(p, seqno);
+    if (v != NULL) {
+        v->failed = v->asks = false;
+    }
+    ls_mutex_unlock(&p->lock);
+}
+
+/* A hash needs the server's report, so a comparison or a vote with one must wait for that. */
+bool ls_votes_settle_early(struct ls_provider *p, const struct ls_failure *f)
+{
+    if (!ls_failure_is_curable(&f->own)) {
+        return false;
+    }
+    ls_mutex_lock(&p->lock);
+    const struct ls_voting *v = find(p, f->seqno);
+    const bool is_hashed = v != NULL && v->decided && v->result != LS_VOTE_SUCCESS &&
+                           ls_vote_failure_of(v->result).error == 0;
+    const bool can_vote = names_failures(p);
+    enum ls_failure_step step = judge(p, f);
+    ls_mutex_unlock(&p->lock);
+    if (step == LS_STEP_VOTE && can_vote) {
+        step = vote_on(p, f);
+    }
+    if (step != LS_STEP_REPEAT || is_hashed) {
+        return false;
+    }
+    forget_error(p, f->seqno);
+    return true;
+}
+
+/* Records the step, which is to accept or to leave. Returns whether the vote has a result. */
+static bool conclude(struct ls_provider *p, const struct ls_failure *f, enum ls_failure_step step)
+{
+    ls_mutex_lock(&p->lock);
+    struct ls_voting *v = note_error(p, f);
+    const bool decided = v->decided;
+    /* A joiner that gets this database finds its outcome in the log. */
+    const bool is_unlogged = decided && !ls_ballot_get(&v->ballot, &p->cluster.self, NULL) &&
+                             (ls_replica_is(p) ? step == LS_STEP_ACCEPT : !v->asks);
+    if (!v->marks) { /* else ls_votes_applied() compares it, and releases the mark */
+        v->own = decided && step == LS_STEP_ACCEPT ? v->result : v->own;
+        v->compared = decided;
+    }
+    const struct ls_vote own = {.seqno = f->seqno, .value = v->own};
+    note_next(p);
+    ls_mutex_unlock(&p->lock);
+    if (is_unlogged) {
+        order(p, &own);
+    }
+    return decided;
+}
+
+enum ls_failure_step ls_votes_settle(struct ls_provider *p, const struct ls_failure *f)
+{
+    char gtid[LS_GTID_STR_SIZE];
+
+    ls_mutex_lock(&p->lock);
+    enum ls_failure_step step = judge(p, f);
+    /* A failure to re-apply says nothing about the other nodes' data. */
+    const bool is_excused = f->again && step != LS_STEP_PASS;
+    if (is_excused) {
+        note_error(p, f)->compared = true;
+    }
+    ls_mutex_unlock(&p->lock);
+    if (is_excused || step == LS_STEP_PASS) {
+        return is_excused ? LS_STEP_ACCEPT : step;
+    }
+    step = step == LS_STEP_VOTE ? vote_on(p, f) : step;
+    LS_ASSERT(step != LS_STEP_VOTE && (step != LS_STEP_REPEAT || f->own.can_repeat));
+    if (step == LS_STEP_REPEAT) {
+        forget_error(p, f->seqno);
+        return step;
+    }
+    const bool has_result = conclude(p, f, step);
+    if (step == LS_STEP_LEAVE) {
+        leave_after(p, f, has_result);
+    } else {
+        ls_info("%s: %s", gtid_of(p, f->seqno, gtid),
+                !has_result ? "no vote is possible without a primary component, so it stays open"
+                : f->own.cause == LS_CAUSE_DATA
+                    ? "a majority has the same error, so no node applies it"
+                    : "it has failed for the cluster too, so no node applies it");
+    }
+    return step;
 }

@@ -1,6 +1,9 @@
-/* Puts failed write-sets to the vote and acts on the result. ballot.h has the rules. */
+/* Puts failed write-sets to the vote and acts on the result. failure_rule.h and order/ballot.h have
+ * the rules. */
 #ifndef LS_PROVIDER_APPLY_VOTES_H
 #define LS_PROVIDER_APPLY_VOTES_H
+
+#include "plugin/provider/apply/failure_rule.h"
 
 #include "wsrep/api/wsrep_api.h"
 #include "wsrep/base/uuid.h"
@@ -15,14 +18,12 @@ struct ls_vote;
 
 struct ls_failure {
     int64_t seqno;
-    const wsrep_buf_t *error;
-    struct ls_uuid writer; /* the origin; zero for a TOI statement or a local write-set */
-    uint64_t incarnation;  /* of the origin's process */
-    bool statement;        /* a TOI statement, not rows */
-    bool again;            /* it is re-applied, and may fail for that reason alone */
-    /* Not NULL: it has changed nothing. If it has succeeded for the cluster, this is set and the
-     * node stays. The caller must then have it applied again. */
-    bool *must_repeat;
+    unsigned error;            /* the server's number; 0: unknown */
+    const wsrep_buf_t *report; /* the text that the server has passed on; NULL: none */
+    struct ls_uuid origin;     /* zero if the write-set ran for a client of this node */
+    uint64_t incarnation;      /* of the origin's process */
+    bool again;                /* it is re-applied, and may fail for that reason alone */
+    struct ls_own_outcome own;
 };
 
 /* At each connection: what is applied so far counts as done by an earlier process, which knew the
@@ -41,15 +42,10 @@ void ls_votes_retract(struct ls_provider *p, const struct ls_entry *e);
 void ls_votes_applied(struct ls_provider *p);
 /* Whether the cluster has decided that this write-set, which is not applied yet, failed. */
 bool ls_votes_failed(struct ls_provider *p, int64_t seqno);
-/* Answers like ls_votes_failed(), and sets *result to the value of that error if it returns
- * true. */
-bool ls_votes_failed_with(struct ls_provider *p, int64_t seqno, uint64_t *result);
+/* Whether it has decided that no node could apply it, and none has changed. */
+bool ls_votes_voided(struct ls_provider *p, int64_t seqno);
 /* Whether it has decided so, or the log has a node's error on it and no result yet. */
 bool ls_votes_disputed(struct ls_provider *p, int64_t seqno);
-/* Votes as the origin has on a statement that stalls this node, if the origin has failed too and no
- * node has reported success in time. Returns whether this node has voted and the result is still to
- * come. */
-bool ls_votes_second_origin(struct ls_provider *p, int64_t seqno, const struct ls_uuid *origin);
 /* A write-set that has failed for the cluster is not applied, and counts as having failed here too.
  */
 void ls_votes_skip(struct ls_provider *p, int64_t seqno);
@@ -57,9 +53,16 @@ void ls_votes_skip(struct ls_provider *p, int64_t seqno);
  * apply it first, and may fail on the rows that have aborted it here. Call it before its seqno
  * passes. */
 void ls_votes_note_dropped(struct ls_provider *p, int64_t seqno);
-/* For a write-set that failed on this node and holds the commit order. Waits for the result. True:
- * it failed for the cluster too. Otherwise this node leaves, unless it must repeat it. */
-bool ls_votes_accept(struct ls_provider *p, const struct ls_failure *f);
+/* Takes a write-set that has failed on this node through the rule: votes and waits for the result
+ * if that says so, and leaves the cluster if that follows. Never returns LS_STEP_VOTE. After
+ * LS_STEP_REPEAT the caller must have it applied again. Call it before the seqno counts as applied.
+ */
+enum ls_failure_step ls_votes_settle(struct ls_provider *p, const struct ls_failure *f);
+/* Returns whether that gives LS_STEP_REPEAT. Call it before the server stores the position. If it
+ * returns false, call ls_votes_settle() when the server has passed its report. */
+bool ls_votes_settle_early(struct ls_provider *p, const struct ls_failure *f);
+/* Whether a node that waits after this failure may give the write-set up. */
+bool ls_votes_release(struct ls_provider *p, const struct ls_failure *f);
 /* Called at the last view. Whether a vote that this node started has no result yet. The node then
  * stops without a position, as after a crash, and finds its vote in the log when it returns. */
 bool ls_votes_left_open(struct ls_provider *p);

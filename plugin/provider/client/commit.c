@@ -22,6 +22,7 @@
 #include "plugin/provider/client/submit.h"
 #include "plugin/provider/client/table_keys.h"
 #include "plugin/provider/client/taken_back.h"
+#include "plugin/provider/client/voted_down.h"
 #include "plugin/provider/ddl/origin/replace.h"
 #include "plugin/provider/ddl/origin/table_fence.h"
 #include "plugin/provider/mariadb/hooks/autocommit_retry.h"
@@ -441,9 +442,10 @@ static wsrep_status_t enter_local(struct ls_provider *p, struct ls_trx *trx)
  * reports that, and the server calls once more to leave the commit order. */
 static bool is_voted_down(struct ls_provider *p, struct ls_trx *trx, const wsrep_buf_t *error)
 {
-    struct ls_failure f = {.seqno = trx->seqno, .error = error};
+    const struct ls_failure f = {.seqno = trx->seqno, .report = error, .own = {.has_client = true}};
 
-    if (!ls_votes_accept(p, &f)) {
+    if ((error == &stream_is_gone ? ls_votes_settle(p, &f) : ls_retry_settle(p, f)) !=
+        LS_STEP_ACCEPT) {
         return false;
     }
     ls_mutex_lock(&trx->lock);
@@ -464,7 +466,7 @@ static wsrep_status_t leave_local(struct ls_provider *p, struct ls_trx *trx,
          * (galera-4 aborts the server here.) */
         return WSREP_OK;
     }
-    if (failed && ls_retry_leaves_to_vote(p, trx->seqno, error) && is_voted_down(p, trx, error)) {
+    if (failed && is_voted_down(p, trx, error)) {
         return WSREP_OK;
     }
     ls_mutex_lock(&trx->lock);
@@ -553,6 +555,20 @@ wsrep_status_t ls_commit_order_enter(wsrep_t *self, const wsrep_ws_handle_t *han
     return WSREP_OK;
 }
 
+/* After a crash, reapply.h decides whether the error counts as one of the data. */
+static enum ls_failure_step settle_rows(struct ls_provider *p, const struct ls_remote *r,
+                                        const wsrep_buf_t *error)
+{
+    const struct ls_failure f = {
+        .seqno = r->seqno, .report = error, .origin = r->writer, .incarnation = r->incarnation};
+
+    if (r->after_crash && !ls_reapply_failed(p, r->seqno, true)) {
+        return LS_STEP_LEAVE;
+    }
+    return r->after_crash || r->must_vote || error == &stream_is_gone ? ls_votes_settle(p, &f)
+                                                                      : ls_retry_settle(p, f);
+}
+
 wsrep_status_t ls_commit_order_leave(wsrep_t *self, const wsrep_ws_handle_t *handle,
                                      const wsrep_trx_meta_t *meta, const wsrep_buf_t *error)
 {
@@ -590,19 +606,11 @@ wsrep_status_t ls_commit_order_leave(wsrep_t *self, const wsrep_ws_handle_t *han
     if (r->commits_stream && r->applier != NULL && r->applier == ls_server_connection()) {
         error = &stream_is_gone;
     }
-    if (error != NULL && error->len > 0 && !r->no_vote &&
-        !(r->statement && ls_ddl_failure_is_harmless(&r->toi.run, r->toi.watch.error))) {
-        struct ls_failure f = {.seqno = r->seqno,
-                               .error = error,
-                               .writer = r->statement ? ls_uuid_zero : r->writer,
-                               .incarnation = r->incarnation,
-                               .statement = r->statement,
-                               .again = r->toi.again};
-        r->voted = true;
-        bool votes = r->after_crash ? ls_reapply_failed(p, r->seqno, true)
-                                    : r->statement || r->must_vote || error == &stream_is_gone ||
-                                          ls_retry_leaves_to_vote(p, r->seqno, error);
-        rc = votes && ls_votes_accept(p, &f) ? WSREP_OK : WSREP_NODE_FAIL;
+    if (error != NULL && error->len > 0 && !r->no_vote) {
+        const enum ls_failure_step step =
+            r->statement ? ls_remote_toi_settle(p, &r->toi, error) : settle_rows(p, r, error);
+        r->voted = step != LS_STEP_PASS;
+        rc = step == LS_STEP_LEAVE ? WSREP_NODE_FAIL : WSREP_OK;
     }
     r->left = true;
     ls_node_binlog_leaves(p, r->seqno);
@@ -669,8 +677,10 @@ static wsrep_status_t release(struct ls_provider *p, wsrep_ws_handle_t *handle)
     if (committed) {
         atomic_fetch_add(&p->counters.local_commits, 1);
         ls_proxy_clients_note_commit();
+        const bool was_voted_down = ls_votes_failed(p, trx->seqno);
         ls_answer_pass_and_await(p, trx);
         ls_progress_committed(p, trx->seqno); /* its locks are gone, it is visible here */
+        ls_voted_down_refuse_ok(p, was_voted_down);
         ls_annotations_discard();
         if (trx->awaited && !trx->waited) {
             yield_to_next();

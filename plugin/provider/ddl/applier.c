@@ -12,6 +12,7 @@
 #include "plugin/provider/mariadb/formats/summary.h"
 #include "plugin/provider/mariadb/hooks/exempt.h"
 #include "plugin/provider/mariadb/server/abi/server.h"
+#include "plugin/provider/mariadb/server/sql/local_sql.h"
 #include "plugin/provider/node/fatal.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/sql/statement.h"
@@ -205,6 +206,27 @@ bool ls_remote_toi_decide(struct ls_provider *p, void *recv_ctx, const struct ls
     return true;
 }
 
+static void read_mask(void *mask, const struct ls_own_row *row)
+{
+    *(unsigned long *)mask = row->values[0] != NULL ? strtoul(row->values[0], NULL, 10) : 0;
+}
+
+/* An applier that cannot watch the errors would stay Synced without the statement. */
+static void stop_ignoring_errors(void)
+{
+    unsigned long mask = 0;
+
+    if (ls_local_sql_ask("SELECT @@GLOBAL.wsrep_ignore_apply_errors & 4", LS_PATIENT, read_mask,
+                         &mask) == 0 &&
+        mask != 0 &&
+        ls_local_sql_ask("SET GLOBAL wsrep_ignore_apply_errors = "
+                         "@@GLOBAL.wsrep_ignore_apply_errors & 3",
+                         LS_PATIENT, NULL, NULL) == 0) {
+        ls_info("Taking the value 4 out of wsrep_ignore_apply_errors: without patches it would "
+                "hide DDL that fails on this node. Set wsrep_ignore_apply_errors=3");
+    }
+}
+
 void ls_remote_toi_begin(struct ls_provider *p, struct ls_remote_toi *t)
 {
     if (!t->skipped) {
@@ -212,9 +234,36 @@ void ls_remote_toi_begin(struct ls_provider *p, struct ls_remote_toi *t)
     }
     ls_ddl_run_begin(p, &t->run);
     ls_remote_toi_enter(t);
-    t->run.foreseen_error = t->watch.connection == NULL && !t->skipped && ls_server_has_tables()
-                                ? ls_ddl_foresee_missing_table(p, &t->run)
-                                : 0;
+    if (t->watch.connection == NULL && !t->skipped && ls_server_has_tables()) {
+        stop_ignoring_errors();
+        t->run.foreseen_error = ls_ddl_foresee_missing_table(p, &t->run);
+    }
+}
+
+bool ls_remote_toi_needs_vote(const struct ls_remote_toi *t, unsigned error)
+{
+    return ls_ddl_is_incidental(error) && !ls_ddl_has_failed_by_own_rows(&t->run, error) &&
+           !ls_summary_is(t->run.events.ptr, t->run.events.len, ls_statement_maintains);
+}
+
+/* The server has stored the position by now. */
+static struct ls_failure final_failure(const struct ls_provider *p, const struct ls_remote_toi *t,
+                                       unsigned error, const wsrep_buf_t *report)
+{
+    struct ls_failure f = ls_ddl_failure_of(p, &t->run, error, t->watch.text, report);
+
+    f.again = t->again;
+    f.own.can_repeat = false;
+    return f;
+}
+
+enum ls_failure_step ls_remote_toi_settle(struct ls_provider *p, const struct ls_remote_toi *t,
+                                          const wsrep_buf_t *report)
+{
+    const unsigned error = t->watch.error != 0 ? t->watch.error : ls_session_error();
+    const struct ls_failure f = final_failure(p, t, error, report);
+
+    return ls_votes_settle(p, &f);
 }
 
 void ls_remote_toi_end(struct ls_provider *p, struct ls_remote_toi *t, bool voted)
@@ -224,13 +273,12 @@ void ls_remote_toi_end(struct ls_provider *p, struct ls_remote_toi *t, bool vote
 
     t->run.is_blind =
         t->watch.connection == NULL && !voted && !t->skipped && ls_server_has_tables();
-    e.incidental = ls_ddl_is_incidental(e.error) &&
-                   !ls_ddl_has_failed_by_own_rows(&t->run, e.error) &&
-                   !ls_summary_is(t->run.events.ptr, t->run.events.len, ls_statement_maintains);
+    e.incidental = ls_remote_toi_needs_vote(t, e.error);
     const enum ls_ddl_next next = ls_ddl_run_end(p, &t->run, &e);
     if (t->run.report == LS_DDL_REPORT_FAILED) {
         ls_outcome_failed_late(p, t->run.seqno, t->run.events.ptr, t->run.events.len);
     } else if (next == LS_NEXT_VOTE && !voted) {
-        ls_ddl_vote_hidden(p, t->run.seqno, e.error);
+        const struct ls_failure f = final_failure(p, t, e.error, NULL);
+        (void)ls_votes_settle(p, &f);
     }
 }

@@ -3,6 +3,7 @@
 #define LS_PROVIDER_DDL_APPLIER_H
 
 #include "plugin/provider/ddl/driver.h"
+#include "plugin/provider/ddl/failure.h"
 #include "plugin/provider/mariadb/server/applier/hidden_error.h"
 
 #include "wsrep/api/wsrep_api.h"
@@ -28,7 +29,13 @@ bool ls_remote_toi_decide(struct ls_provider *p, void *recv_ctx, const struct ls
 void ls_remote_toi_begin(struct ls_provider *p, struct ls_remote_toi *t);
 void ls_remote_toi_end(struct ls_provider *p, struct ls_remote_toi *t, bool voted);
 
-/* The parts of those three that decide a statement's effect. A restore calls only these, with
+/* Whether this error, which the server may hide, is one for the rule of apply/failure_rule.h. */
+bool ls_remote_toi_needs_vote(const struct ls_remote_toi *t, unsigned error);
+/* Takes an error that the server has passed on through that rule. */
+enum ls_failure_step ls_remote_toi_settle(struct ls_provider *p, const struct ls_remote_toi *t,
+                                          const wsrep_buf_t *report);
+
+/* The parts of the first three that decide a statement's effect. A restore calls only these, with
  * t->run.events set. flags: the write-set's. text: NULL, or what replaces the statement. */
 void ls_remote_toi_reword(struct ls_provider *p, struct ls_remote_toi *t, uint32_t flags,
                           const char *text, wsrep_buf_t *data);

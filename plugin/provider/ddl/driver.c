@@ -3,23 +3,24 @@
 
 #include "plugin/binlog/events.h"
 #include "plugin/provider/apply/context.h"
-#include "plugin/provider/apply/votes.h"
 #include "plugin/provider/ddl/compare.h"
 #include "plugin/provider/ddl/dropped_tables.h"
+#include "plugin/provider/ddl/failure.h"
 #include "plugin/provider/ddl/mark.h"
 #include "plugin/provider/ddl/report.h"
 #include "plugin/provider/ddl/rules/atomic.h"
 #include "plugin/provider/ddl/rules/error_classes.h"
+#include "plugin/provider/ddl/rules/upkeep.h"
 #include "plugin/provider/ddl/sorted.h"
 #include "plugin/provider/mariadb/formats/summary.h"
 #include "plugin/provider/mariadb/server/abi/server.h"
+#include "plugin/provider/mariadb/server/applier/apply_failure.h"
 #include "plugin/provider/mariadb/server/schema/table_cache.h"
 #include "plugin/provider/node/fatal.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/replica.h"
 #include "plugin/provider/transparent/event_mutex.h"
 #include "plugin/records/barrier.h"
-#include "plugin/records/vote.h"
 #include "plugin/server/constants.h"
 #include "plugin/sql/statement.h"
 
@@ -247,44 +248,6 @@ enum ls_ddl_next ls_ddl_drive(struct ls_provider *p, int64_t seqno, struct ls_dd
 
 /* ---- around the execution ---- */
 
-bool ls_ddl_is_incidental(unsigned error)
-{
-    return error != 0 && !ls_refusal_is_of_existence(error);
-}
-
-static bool alters(const char *text, size_t len)
-{
-    const struct ls_statement st = ls_statement_of(text, len);
-
-    return st.verb == LS_VERB_ALTER || st.target == LS_ON_INDEX;
-}
-
-bool ls_ddl_has_failed_by_own_rows(const struct ls_ddl_run *r, unsigned error)
-{
-    return r->alters && r->before.has_own_rows && ls_refusal_is_of_rows(error);
-}
-
-/* The server removes a database's directory last, when it has dropped all that it knows of. That an
- * object is missing is a difference which the nodes had before. */
-bool ls_ddl_failure_is_harmless(const struct ls_ddl_run *r, unsigned error)
-{
-    if (r->drops_database) {
-        return error == LS_ER_DB_DROP_RMDIR;
-    }
-    return r->keeps_content && error != 0 &&
-           (error == LS_ER_OPTION_PREVENTS_STATEMENT || !ls_refusal_is_of_existence(error)) &&
-           !ls_refusal_is_of_rows(error) && !ls_refusal_is_of_orphan(error) &&
-           !ls_refusal_is_of_swap(error);
-}
-
-void ls_ddl_vote_hidden(struct ls_provider *p, int64_t seqno, unsigned error)
-{
-    char text[LS_VOTE_HIDDEN_SIZE];
-    const wsrep_buf_t hidden = {text, ls_vote_hidden_text(error, text)};
-
-    ls_votes_accept(p, &(struct ls_failure){.seqno = seqno, .error = &hidden, .statement = true});
-}
-
 static struct ls_definitions read_definitions(const struct ls_provider *p,
                                               const struct ls_ddl_run *r)
 {
@@ -301,6 +264,13 @@ static bool is_barrier(const char *text, size_t len)
            (len > LS_EVENT_CHECKSUM_SIZE && ls_barrier_is(text, len - LS_EVENT_CHECKSUM_SIZE));
 }
 
+static bool alters(const char *text, size_t len)
+{
+    const struct ls_statement st = ls_statement_of(text, len);
+
+    return st.verb == LS_VERB_ALTER || st.target == LS_ON_INDEX;
+}
+
 static bool is_drop(const char *text, size_t len)
 {
     return ls_statement_of(text, len).verb == LS_VERB_DROP;
@@ -313,7 +283,7 @@ static bool is_drop_of_database(const char *text, size_t len)
     return st.verb == LS_VERB_DROP && st.target == LS_ON_DATABASE;
 }
 
-/* REPAIR TABLE is missing because it can delete rows, and FLUSH because it can load privileges. */
+/* REPAIR TABLE is missing because it can delete rows. */
 static bool keeps_content(const char *text, size_t len)
 {
     const enum ls_verb verb = ls_statement_of(text, len).verb;
@@ -338,8 +308,7 @@ void ls_ddl_run_prepare(struct ls_provider *p, struct ls_ddl_run *r, bool compar
     }
     r->drops = ls_summary_is(r->events.ptr, r->events.len, is_drop);
     r->drops_database = ls_summary_is(r->events.ptr, r->events.len, is_drop_of_database);
-    r->replaces_database =
-        ls_summary_is(r->events.ptr, r->events.len, ls_statement_replaces_database);
+    r->is_upkeep = ls_ddl_is_upkeep(r->events, r->note);
     r->keeps_content = ls_summary_is(r->events.ptr, r->events.len, keeps_content);
     r->alters = ls_summary_is(r->events.ptr, r->events.len, alters);
     r->uses_table = !ls_summary_is(r->events.ptr, r->events.len, ls_statement_drops_tables);
@@ -353,6 +322,7 @@ void ls_ddl_run_prepare(struct ls_provider *p, struct ls_ddl_run *r, bool compar
 
 void ls_ddl_run_begin(struct ls_provider *p, const struct ls_ddl_run *r)
 {
+    ls_apply_failure_reset();
     ls_event_mutex_begin_statement(r->seqno, r->events.ptr, r->events.len);
     ls_sorted_begin_statement(&r->events, &r->note);
     if (r->uses_table) {
@@ -383,7 +353,7 @@ static enum ls_ddl_next pass_over_failure(struct ls_provider *p, const struct ls
             (long long)r->seqno, error,
             r->drops_database ? "only other files than tables remain. Move them out of the "
                                 "database's directory, and repeat DROP DATABASE IF EXISTS"
-                              : "it changes no definition and no row");
+                              : "it changes no replicated definition and no such row");
     if (r->drops_database) {
         ls_streams_statement_succeeded(&p->streams, r->seqno);
     }

@@ -3,9 +3,7 @@
 #ifndef LS_PROVIDER_DDL_DRIVER_H
 #define LS_PROVIDER_DDL_DRIVER_H
 
-#include "plugin/provider/ddl/report.h"
-#include "plugin/provider/mariadb/server/applier/gtid_counter.h"
-#include "plugin/provider/mariadb/server/schema/definitions.h"
+#include "plugin/provider/ddl/run.h"
 #include "plugin/records/step.h"
 
 struct ls_provider;
@@ -31,30 +29,6 @@ void ls_ddl_tick(struct ls_provider *p);
 enum ls_ddl_next ls_ddl_drive(struct ls_provider *p, int64_t seqno, struct ls_ddl_event ev,
                               void *recv_ctx);
 
-/* For the ending of a statement that has this error; 0: none. */
-bool ls_ddl_is_incidental(unsigned error);
-/* Puts an error that the server has hidden to the vote. The node leaves if it loses. */
-void ls_ddl_vote_hidden(struct ls_provider *p, int64_t seqno, unsigned error);
-
-/* A statement whose turn has come on this node. */
-struct ls_ddl_run {
-    int64_t seqno;
-    struct ls_uuid origin;    /* only for an applier */
-    wsrep_buf_t events, note; /* as they are in its write-set */
-    struct ls_definitions before;
-    bool marked;               /* the caller ends the mark when the seqno has passed */
-    enum ls_ddl_report report; /* of its error, once it has ended */
-    bool keeps_content;        /* it changes no definition and no row, such as ANALYZE TABLE */
-    bool is_atomic;            /* ls_ddl_is_atomic() */
-    bool is_blind;           /* the server may have hidden an error that this applier cannot see */
-    unsigned foreseen_error; /* of such an applier: ls_ddl_foresee_missing_table() */
-    struct ls_gtid_counter gtids; /* before it */
-    bool drops_database, replaces_database;
-    bool drops;      /* its verb is DROP */
-    bool alters;     /* it is ALTER, or on an index. The origin's events are freed before its end */
-    bool uses_table; /* it would miss one that a replacement has dropped (rule 42) */
-};
-
 /* Sets the mark of rule 22. compares: the caller needs `before`. */
 void ls_ddl_run_prepare(struct ls_provider *p, struct ls_ddl_run *r, bool compares);
 /* Around the execution. The end comes before the seqno passes, and notes the outcome. */
@@ -65,13 +39,5 @@ enum ls_ddl_next ls_ddl_run_end(struct ls_provider *p, struct ls_ddl_run *r,
 /* Returns the error that the statement will have here for lack of a table; 0: none, or unknown. An
  * applier that cannot see errors calls it before the execution. */
 unsigned ls_ddl_foresee_missing_table(const struct ls_provider *p, const struct ls_ddl_run *r);
-
-/* Whether this error leaves the node with the definitions and rows that success would have left. It
- * then needs no vote. */
-bool ls_ddl_failure_is_harmless(const struct ls_ddl_run *r, unsigned error);
-
-/* Whether it has failed to alter a table whose rows are not replicated, because of those rows. That
- * is no reason for a vote: the loser's SST could erase their only copy. */
-bool ls_ddl_has_failed_by_own_rows(const struct ls_ddl_run *r, unsigned error);
 
 #endif

@@ -136,8 +136,9 @@ static void decide_health(struct ls_fitness_memory *m, const struct ls_fitness_s
     m->behind_us = lasted(m->behind_us, v->behind, f);
     bool working = works(&s->head, f), large = applies_large(&s->head, f);
 
-    m->cause_us =
-        lasted(m->cause_us, f->stands && (s->head.locked || (v->behind && !working && !large)), f);
+    m->cause_us = lasted(
+        m->cause_us,
+        f->stands && (s->head.locked || s->head.fails || (v->behind && !working && !large)), f);
     if (s->desynced) {
         return; /* the health policy decides about those */
     }

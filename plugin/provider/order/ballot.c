@@ -8,8 +8,8 @@ uint64_t ls_ballot_hidden_answer(const struct ls_ballot *b, unsigned error,
     uint64_t value = ls_vote_of_error(text, ls_vote_hidden_text(error, text));
 
     for (uint32_t i = 0; error != 0 && i < b->count; i++) {
-        if (b->votes[i].value == value) {
-            return value;
+        if (b->votes[i].value == value || ls_vote_failure_of(b->votes[i].value).error == error) {
+            return b->votes[i].value;
         }
     }
     return error != 0 && ls_ballot_get(b, origin, &value) && ls_vote_is_hidden(value)
@@ -69,20 +69,47 @@ uint64_t ls_ballot_dropped_answer(const struct ls_ballot *b, const struct ls_con
     return others == 1 ? value : LS_VOTE_SUCCESS;
 }
 
-static uint32_t count_value(const struct ls_ballot *b, const struct ls_config *c, uint64_t value)
+static bool counts(const struct ls_config *c, const struct ls_uuid *voter)
+{
+    const struct ls_member *m = ls_config_find(c, voter);
+
+    return m != NULL ? is_asked(m) : !ls_config_is_replica(c, voter);
+}
+
+typedef bool matches_fn(uint64_t vote, uint64_t value);
+
+static uint32_t count_matches(const struct ls_ballot *b, const struct ls_config *c,
+                              matches_fn *matches, uint64_t value)
 {
     uint32_t n = 0;
 
     for (uint32_t i = 0; i < b->count; i++) {
-        const struct ls_member *m = ls_config_find(c, &b->votes[i].voter);
-        n += b->votes[i].value == value &&
-             (m != NULL ? is_asked(m) : !ls_config_is_replica(c, &b->votes[i].voter));
+        n += matches(b->votes[i].value, value) && counts(c, &b->votes[i].voter);
     }
     return n;
 }
 
-/* The error with the most votes; of several, the one with the lowest hash. *next is the count of
- * the runner-up. */
+static bool is_equal(uint64_t vote, uint64_t value)
+{
+    return vote == value;
+}
+
+static bool is_local(uint64_t vote, uint64_t value)
+{
+    return ls_vote_failure_of(vote).is_local;
+}
+
+/* Whether a node with this vote stays if that value is the result. */
+static bool suits(uint64_t vote, uint64_t value)
+{
+    const struct ls_vote_failure a = ls_vote_failure_of(vote), b = ls_vote_failure_of(value);
+
+    return vote == value || (a.error != 0 && a.error == b.error) ||
+           (a.is_traceless && b.is_traceless && (a.is_local || b.is_local));
+}
+
+/* The error of the data with the most votes; of several, the one with the lowest value. *next is
+ * the count of the runner-up. */
 static uint32_t strongest_error(const struct ls_ballot *b, const struct ls_config *c,
                                 uint64_t *value, uint32_t *next)
 {
@@ -92,7 +119,9 @@ static uint32_t strongest_error(const struct ls_ballot *b, const struct ls_confi
     *next = 0;
     for (uint32_t i = 0; i < b->count; i++) {
         uint64_t v = b->votes[i].value;
-        uint32_t n = v != LS_VOTE_SUCCESS && v != *value ? count_value(b, c, v) : 0;
+        uint32_t n = v != LS_VOTE_SUCCESS && v != *value && !is_local(v, 0)
+                         ? count_matches(b, c, is_equal, v)
+                         : 0;
         if (n > most || (n > 0 && n == most && v < *value)) {
             *next = most;
             most = n;
@@ -104,34 +133,78 @@ static uint32_t strongest_error(const struct ls_ballot *b, const struct ls_confi
     return most;
 }
 
-bool ls_ballot_decide(const struct ls_ballot *b, const struct ls_config *c, uint32_t enough,
-                      bool late, uint64_t *value)
+struct turnout {
+    uint32_t asked;
+    uint32_t missing;
+    uint32_t awaited; /* of the missing ones */
+};
+
+static struct turnout turnout_of(const struct ls_ballot *b, const struct ls_config *c, bool late)
 {
-    uint32_t asked = 0, missing = 0, synced = 0, next;
-    uint64_t error;
+    struct turnout t = {0};
+    uint32_t synced = 0;
 
     for (uint32_t i = 0; i < c->count; i++) {
         const struct ls_member *m = &c->members[i];
         if (is_asked(m)) {
             bool misses = !ls_ballot_get(b, &m->id, NULL);
-            asked++;
-            missing += misses;
+            t.asked++;
+            t.missing += misses;
             synced += misses && m->state == LS_NODE_SYNCED;
         }
     }
-    uint32_t success = count_value(b, c, LS_VOTE_SUCCESS);
-    bool may_be_enough = enough > 0 && success + missing >= enough;
-    if (late) {
-        uint32_t serving = asked - (missing - synced);
-        missing = 2 * synced < serving ? 0 : synced;
-    }
-    uint32_t most = strongest_error(b, c, &error, &next);
-    if ((enough > 0 && success >= enough) || success >= most + missing) {
+    const uint32_t serving = t.asked - (t.missing - synced);
+    t.awaited = !late ? t.missing : 2 * synced < serving ? 0 : synced;
+    return t;
+}
+
+bool ls_ballot_decide(const struct ls_ballot *b, const struct ls_config *c, uint32_t enough,
+                      bool late, uint64_t *value)
+{
+    const struct turnout t = turnout_of(b, c, late);
+    const uint32_t success = count_matches(b, c, is_equal, LS_VOTE_SUCCESS);
+    /* Until a node has succeeded, these may yet win by ls_ballot_decide_unapplied(). */
+    const uint32_t local = success == 0 ? count_matches(b, c, is_local, 0) : 0;
+    const bool may_be_enough = enough > 0 && success + t.missing >= enough;
+    uint32_t next;
+    uint64_t error;
+    const uint32_t most = strongest_error(b, c, &error, &next);
+
+    if ((enough > 0 && success >= enough) || (local == 0 && success >= most + t.awaited)) {
         *value = LS_VOTE_SUCCESS;
         return true;
     }
     *value = error;
-    return !may_be_enough && (missing == 0 || (most > success + missing && most > next + missing));
+    return !may_be_enough && ((t.awaited == 0 && local == 0) ||
+                              (most > success + local + t.awaited && most > next + t.awaited));
+}
+
+bool ls_ballot_decide_unapplied(const struct ls_ballot *b, const struct ls_config *c,
+                                const struct ls_ballot_terms *terms, uint64_t *value)
+{
+    const struct turnout t = turnout_of(b, c, terms->late);
+    bool may_be_applied = !terms->lacks_ok;
+    uint32_t most = 0;
+
+    if (count_matches(b, c, is_local, 0) == 0 ||
+        count_matches(b, c, is_equal, LS_VOTE_SUCCESS) > 0) {
+        return false;
+    }
+    *value = LS_VOTE_SUCCESS;
+    for (uint32_t i = 0; i < b->count; i++) {
+        const uint64_t v = b->votes[i].value;
+        const uint32_t n = count_matches(b, c, suits, v);
+        may_be_applied = may_be_applied || v == LS_VOTE_SUCCESS;
+        if (n > most || (n > 0 && n == most && v < *value)) {
+            most = n;
+            *value = v;
+        }
+    }
+    if (may_be_applied) {
+        *value = LS_VOTE_SUCCESS;
+        return t.awaited == 0;
+    }
+    return t.awaited == 0 || (terms->majority_suffices && 2 * most > t.asked);
 }
 
 bool ls_ballot_may_overrule(const struct ls_ballot_prospects *s, int64_t now_us)

@@ -42,9 +42,21 @@ uint64_t ls_ballot_dropped_answer(const struct ls_ballot *b, const struct ls_con
  * A replica never does. The value with the most votes wins. Success wins a tie with any error, and
  * always wins with `enough` votes (gcs.vote_policy; 0: off). False while missing votes could still
  * change the outcome. Once the vote is `late`, nodes that donate or catch up are not waited for,
- * and answers from a majority of the rest are enough. */
+ * and answers from a majority of the rest are enough. A local failure is an abstention. */
 bool ls_ballot_decide(const struct ls_ballot *b, const struct ls_config *c, uint32_t enough,
                       bool late, uint64_t *value);
+
+struct ls_ballot_terms {
+    bool late;
+    bool lacks_ok;          /* it is known that no client has had an OK */
+    bool majority_suffices; /* the error may be a mistake in the statement, which all nodes find */
+};
+
+/* Decides a vote that has local failures and no success. If a client may have had an OK, success
+ * wins all the same. Otherwise the failure wins with which the most nodes can stay. False while a
+ * node may yet succeed. Call it only once the origin has voted or is gone. */
+bool ls_ballot_decide_unapplied(const struct ls_ballot *b, const struct ls_config *c,
+                                const struct ls_ballot_terms *terms, uint64_t *value);
 
 /* What a node with an error knows about whether it will stay in the cluster. */
 struct ls_ballot_prospects {

@@ -84,14 +84,16 @@ const char *ls_rotation_obstacle(struct ls_provider *p, const struct ls_members 
 {
     ls_mutex_lock(&p->lock);
     const bool is_drained = p->stall.fitness.drained;
+    const bool fails = p->stall.fitness.stalled && p->stall.head.fails;
     const bool runs_own =
         p->stall.fitness.busy && p->stall.head.own && p->stall.head_seqno == p->stall.seqno;
     ls_mutex_unlock(&p->lock);
     uint64_t problems = find_problems(p, all) | (is_drained ? LS_SERVING_BIT(DISABLED) : 0);
 
     /* These tools close the sessions of a node that they drop. The writer's clients have nowhere
-     * else to go, and a client whose statement all nodes execute must get its answer. */
-    if (rank_of(all, &all->self) == WRITER || runs_own) {
+     * else to go, and a client whose statement all nodes execute must get its answer. But an
+     * error that stalls the node ends only when an operator sees it. */
+    if ((rank_of(all, &all->self) == WRITER || runs_own) && !fails) {
         problems &= LS_SERVING_BROKEN;
     }
     return ls_serving_obstacle(problems, all->self.replica);

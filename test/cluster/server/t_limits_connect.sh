@@ -1,4 +1,4 @@
-# DDL on a CONNECT table by an account without FILE gets its node voted out (docs/reference/ddl.md).
+# DDL on a CONNECT table by an account without FILE takes effect on all nodes (docs/reference/ddl.md).
 # shellcheck shell=bash source=test/cluster/streams.sh
 . "$(dirname "$0")/streams.sh"
 test_begin
@@ -22,6 +22,5 @@ exists_on() { counts 1 "$2" "information_schema.tables WHERE table_schema = 't' 
 expect "an account with FILE creates the table" creates trusted
 expect "  on all nodes" exists_on trusted "1 2 3"
 expect "an account without it fails" eval "! creates plain"
-expect "  but the other nodes create the table" exists_on plain "2 3"
-expect "  and vote its node out" wait_until 30 log_says 1 "Inconsistent by consensus"
-expect "  and go on" cluster_wait_size 2 2 3
+expect "  but all nodes create the table" exists_on plain "1 2 3"
+expect "  and stay" cluster_has_size 1 3

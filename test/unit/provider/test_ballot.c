@@ -209,6 +209,80 @@ static void test_bytes(void **state)
     assert_int_not_equal(ls_vote_decode(buf, size, &got, &err), LS_OK);
 }
 
+static uint64_t local(unsigned error, bool is_traceless)
+{
+    return ls_vote_of_failure((struct ls_vote_failure){error, true, is_traceless});
+}
+
+#define SILENT UINT64_MAX
+
+/* Three members vote like this. Returns the result, or SILENT while it is open. */
+static uint64_t result_with(struct ls_ballot_terms terms, uint64_t a, uint64_t b, uint64_t c)
+{
+    const struct ls_config three = members(3);
+    const uint64_t votes[] = {a, b, c};
+    struct ls_ballot ballot = {.seqno = 1};
+    uint64_t value;
+
+    for (int i = 0; i < 3; i++) {
+        const struct ls_uuid id = id_of(i + 1);
+        if (votes[i] != SILENT) {
+            ls_ballot_add(&ballot, &id, votes[i]);
+        }
+    }
+    return ls_ballot_decide_unapplied(&ballot, &three, &terms, &value) ||
+                   ls_ballot_decide(&ballot, &three, 0, terms.late, &value)
+               ? value
+               : SILENT;
+}
+
+static void test_local_failures_overrule_no_success(void **state)
+{
+    const struct ls_ballot_terms unknown = {0}, no_ok = {.lacks_ok = true};
+    const uint64_t full = local(1114, true);
+
+    assert_int_equal(result_with(unknown, OK, full, full), OK);
+    assert_int_equal(result_with(unknown, OK, full, SILENT), OK);
+    assert_int_equal(result_with(unknown, OK, full, 7), OK);
+    assert_int_equal(result_with(no_ok, full, full, OK), OK);
+    assert_int_equal(result_with(no_ok, full, full, SILENT), SILENT);
+    assert_int_equal(result_with(unknown, full, full, full), OK);
+    assert_int_equal(result_with((struct ls_ballot_terms){.late = true}, SILENT, full, full), OK);
+}
+
+static void test_what_no_node_has_applied_fails(void **state)
+{
+    const struct ls_ballot_terms no_ok = {.lacks_ok = true};
+    const struct ls_ballot_terms late = {.lacks_ok = true, .late = true};
+    const struct ls_ballot_terms mistake = {.lacks_ok = true, .majority_suffices = true};
+    const uint64_t full = local(1114, true), denied = local(1004, true), half = local(1133, false);
+
+    assert_true(ls_vote_is_void(result_with(no_ok, full, denied, full)));
+    assert_int_equal(result_with(late, full, full, SILENT), full);
+    assert_int_equal(result_with(late, full, SILENT, SILENT), SILENT);
+    assert_int_equal(result_with(mistake, half, half, SILENT), half);
+    assert_int_equal(result_with(mistake, half, full, SILENT), SILENT);
+    assert_int_equal(result_with(no_ok, full, 7, 7), 7);
+    assert_int_equal(result_with(no_ok, full, full, 7), full);
+}
+
+static void test_named_failures_match_older_hashes(void **state)
+{
+    static const char passed[] = " Error_code: 1050;";
+    static const char warned[] = " Error_code: 1266; Error_code: 1050;";
+    const uint64_t named = ls_vote_of_failure((struct ls_vote_failure){.error = 1050});
+    char hidden[LS_VOTE_HIDDEN_SIZE];
+
+    assert_int_equal(named, UINT64_C(0x4c5345525200041a));
+    assert_int_equal(local(1114, true), UINT64_C(0x4c5345525203045a));
+    assert_true(ls_vote_is_alike(named, ls_vote_of_error(passed, sizeof(passed))));
+    assert_true(
+        ls_vote_is_alike(named, ls_vote_of_error(hidden, ls_vote_hidden_text(1050, hidden))));
+    assert_false(ls_vote_is_alike(named, ls_vote_of_error(warned, sizeof(warned))));
+    assert_false(ls_vote_is_alike(named, local(1114, true)));
+    assert_false(ls_vote_is_void(ls_vote_of_error(passed, sizeof(passed))));
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -227,6 +301,9 @@ int main(void)
         cmocka_unit_test(test_after_an_outage_voters_are_asked),
         cmocka_unit_test(test_first_vote_counts),
         cmocka_unit_test(test_bytes),
+        cmocka_unit_test(test_local_failures_overrule_no_success),
+        cmocka_unit_test(test_what_no_node_has_applied_fails),
+        cmocka_unit_test(test_named_failures_match_older_hashes),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -63,13 +63,15 @@ static void test_shortages(void **state)
 
 static void test_ddl(void **state)
 {
-    assert_true(ls_error_is_local_to_ddl(1878, "Temporary file write failure"));
-    assert_true(ls_error_is_local_to_ddl(1005, "Can't create table `d`.`t150` (errno: 24)"));
-    assert_true(ls_error_is_local_to_ddl(1005, "Can't create table `d`.`t` (errno: 135)"));
-    assert_false(ls_error_is_local_to_ddl(1005, "Can't create table `d`.`t28` (errno: 150)"));
-    assert_false(ls_error_is_local_to_ddl(1290, "The server is running with --read-only"));
-    assert_false(ls_error_is_local_to_ddl(1025, "Error on rename of 'a' to 'b' (errno: 28)"));
-    assert_false(ls_error_is_local_to_ddl(1072, "Key column 'c' doesn't exist in table"));
+    assert_true(ls_error_is_of_system(1878, "Temporary file write failure"));
+    assert_true(ls_error_is_of_system(1005, "Can't create table `d`.`t150` (errno: 24)"));
+    assert_true(ls_error_is_of_system(1030, "Got error 168 \"Unknown\" from storage engine"));
+    assert_true(ls_error_is_of_system(6, "Error on delete of './d/t.frm'"));
+    assert_true(ls_error_is_of_system(1025, "Error on rename of 'a' (errno: 28 \"No space\")"));
+    assert_true(ls_error_is_of_system(1004, "Kann Datei 't' nicht (Fehler: 13 \"Denied\")"));
+    assert_false(ls_error_is_of_system(1025, "Error on rename of 'a' (errno: 150 \"Key\")"));
+    assert_false(ls_error_is_of_system(1133, "Can't find any matching row in the user table"));
+    assert_false(ls_error_is_of_system(1286, "Unknown storage engine 'a28 \"b'"));
 }
 
 static enum ls_error_cause cause_of(const char *report)

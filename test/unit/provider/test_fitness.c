@@ -176,6 +176,7 @@ static const struct row table[] = {
     {"a large one of another node", "CL", "big 4MB", 0, 0, 30000, "waiting large lags unwilling"},
     {"then it hangs", "CL", "big 4MB", 0, 0, 7000, "stalled lags unwilling"},
     {"one that fails", "CL", "big 4MB fails", 0, 0, 5500, "stalled lags unwilling"},
+    {"one that fails on all nodes", "LL", "fails", 0, 0, 5500, "stalled unwilling"},
     {"a huge one", "CL", "big 1GB", 0, 0, 600000, "waiting large lags unwilling"},
     {"that a third node has finished", "CC", "big 1GB", 0, 0, 34000, "stalled lags unwilling"},
     {"DDL behind a lock", "CC", "leader ddl locked", 0, 0, 9000, "stalled lags unwilling"},

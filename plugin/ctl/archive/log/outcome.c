@@ -208,6 +208,9 @@ enum ls_fate ls_fates_decide(struct ls_fates *f, const struct ls_entry *e, uint3
         (!ls_ddl_old_begins_unconfirmed(flags) || f->settled_view < seqno)) {
         return LS_FATE_OPEN;
     }
+    if (statement && note->decided && ls_vote_is_void(note->result)) {
+        return LS_FATE_REFUSED;
+    }
     f->disputed = note->voting && !statement ? seqno : f->disputed;
     if (note->voting && (!note->decided || note->result != LS_VOTE_SUCCESS || !statement)) {
         return !note->decided                    ? LS_FATE_OPEN

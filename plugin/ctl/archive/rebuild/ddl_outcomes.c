@@ -187,13 +187,10 @@ enum ls_rc ls_ddl_outcomes_check_premise(const struct ls_rulings *r, const struc
     return ls_ddl_outcomes_doubt(r, t, why, err);
 }
 
-/* A vote has the hash of a text: the server's, or ours for an error that the server has hidden. */
 static bool is_logged_number(const struct ls_ending *e, uint32_t error)
 {
-    char hidden[LS_VOTE_HIDDEN_SIZE];
-
     if (e->vote != LS_VOTE_SUCCESS) {
-        return e->vote == ls_vote_of_error(hidden, ls_vote_hidden_text(error, hidden));
+        return error != 0 && ls_vote_error(e->vote) == error;
     }
     return error != 0 && (error == e->origin_error || error == e->other_error);
 }

@@ -1,7 +1,7 @@
 /* See evidence.h. */
 #include "plugin/provider/ddl/origin/evidence.h"
 
-#include "plugin/provider/ddl/local_failure.h"
+#include "plugin/provider/ddl/failure.h"
 #include "plugin/provider/ddl/rules/error_classes.h"
 #include "plugin/provider/mariadb/formats/rewrite.h"
 #include "plugin/provider/mariadb/server/abi/server.h"
@@ -33,7 +33,8 @@ void ls_evidence_before(struct ls_provider *p, const wsrep_key_t *keys, size_t c
     *t = (struct ls_local_toi){.facts = {.command = command,
                                          .under_lock_tables = ls_server_holds_table_locks(),
                                          .may_become_unsafe = may_become_unsafe},
-                               .statement = ls_session_statement()};
+                               .statement = ls_session_statement(),
+                               .follows_error = ls_session_error() != 0};
     if (command == LS_COMMAND_ALTER_TABLE) {
         t->shared_text = ls_session_shared_text();
         f->limits_algorithm = t->shared_text != NULL || ls_session_limits_alter();
@@ -88,10 +89,19 @@ static bool may_have_cleared_error(const struct ls_provider *p, const struct ls_
             change_of(p, t) == LS_CHANGE_NOTHING);
 }
 
+/* Whether the other nodes need not begin the statement, because it has changed nothing here. */
+static bool has_failed_locally(const struct ls_provider *p, const struct ls_local_toi *t,
+                               unsigned error)
+{
+    const struct ls_own_outcome own = ls_ddl_failure_of(p, &t->run, error, "", NULL).own;
+
+    return own.is_of_system && own.trace == LS_TRACE_NONE;
+}
+
 struct ls_ddl_ending ls_evidence_after(struct ls_provider *p, const struct ls_local_toi *t,
                                        const wsrep_buf_t *error)
 {
-    if (t->is_private) {
+    if (t->is_private || t->follows_error) {
         return (struct ls_ddl_ending){.unsure = true};
     }
     struct ls_ddl_ending e = {.error = ls_accounts_end_statement(ls_session_error()),
@@ -107,7 +117,7 @@ struct ls_ddl_ending ls_evidence_after(struct ls_provider *p, const struct ls_lo
     }
     e.refused = refusal == LS_REFUSAL_SESSION ||
                 (held && (refusal == LS_REFUSAL_METHOD ||
-                          (t->run.is_atomic && ls_ddl_has_failed_locally(p, &t->run, e.error))));
+                          (e.error != 0 && has_failed_locally(p, t, e.error))));
     if (ls_refusal_is_of_function_body(e.error) && ls_accounts_may_have_changed()) {
         e.refused = false; /* OR REPLACE has dropped the old function, and does so on all nodes */
     }
@@ -116,6 +126,7 @@ struct ls_ddl_ending ls_evidence_after(struct ls_provider *p, const struct ls_lo
     e.incidental = ls_ddl_is_incidental(e.error) && !by_own_rows && !ls_session_creates_in_vain();
     e.change =
         (e.refused || by_own_rows || may_be_of_build) && held ? change_of(p, t) : LS_CHANGE_UNKNOWN;
+    e.passed = e.passed && !by_own_rows;
     e.by_own_rows = by_own_rows && e.change == LS_CHANGE_NOTHING;
     e.unsure = e.error == 0 && may_have_cleared_error(p, t);
     return e;

@@ -16,6 +16,9 @@ struct ls_local_toi {
     size_t note_size;
     char *shared_text; /* what the other nodes execute, for free(); NULL: the same statement */
     bool is_private;   /* it changes temporary tables only */
+    /* The session has an error already, which hides the statement's own. The server drops a
+     * one-time event so after its body has failed. */
+    bool follows_error;
     struct ls_ddl_run run;
 };
 

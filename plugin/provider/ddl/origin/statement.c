@@ -7,8 +7,9 @@
 #include "plugin/provider/client/context.h"
 #include "plugin/provider/client/locked.h"
 #include "plugin/provider/client/submit.h"
+#include "plugin/provider/client/voted_down.h"
 #include "plugin/provider/ddl/build/guard.h"
-#include "plugin/provider/ddl/local_failure.h"
+#include "plugin/provider/ddl/failure.h"
 #include "plugin/provider/ddl/mark.h"
 #include "plugin/provider/ddl/origin/build.h"
 #include "plugin/provider/ddl/origin/evidence.h"
@@ -34,7 +35,6 @@
 #include "plugin/provider/node/replica.h"
 #include "plugin/provider/node/source_position.h"
 #include "plugin/provider/node/state.h"
-#include "plugin/records/vote.h"
 
 #include "gcomm/log/segment.h"
 #include "plugin/provider/mariadb/server/session/session.h"
@@ -548,16 +548,19 @@ wsrep_status_t ls_toi_start(wsrep_t *self, wsrep_conn_id_t conn, const wsrep_key
  * if this node has stayed all the same, and must execute the statement again. */
 static bool vote(struct ls_provider *p, const struct ls_ddl_ending *e, const wsrep_buf_t *error)
 {
-    char text[LS_VOTE_HIDDEN_SIZE];
-    const wsrep_buf_t hidden = {text, ls_vote_hidden_text(e->error, text)};
-    bool must_repeat = false;
-    const struct ls_failure f = {
-        .seqno = local.run.seqno,
-        .error = e->passed ? error : &hidden,
-        .statement = true,
-        .must_repeat = ls_ddl_has_failed_locally(p, &local.run, e->error) ? &must_repeat : NULL};
+    struct ls_failure f = ls_ddl_failure_of(p, &local.run, e->error, "", e->passed ? error : NULL);
 
-    ls_votes_accept(p, &f);
+    f.own.has_client = true;
+    if (e->refused && is_held() && f.own.trace == LS_TRACE_COVERED) {
+        f.own.trace = LS_TRACE_LEFT; /* an applier would skip it, and cover nothing */
+    }
+    const bool must_repeat = ls_votes_settle(p, &f) == LS_STEP_REPEAT;
+    if (must_repeat) {
+        ls_warn("The DDL statement with seqno %lld has failed on this node for a local reason, and "
+                "has come further on other nodes. This node executes it again, and closes its "
+                "client's connection",
+                (long long)f.seqno);
+    }
     if (must_repeat ||
         ((((e->refused || e->killed) && is_held()) || (e->incidental && !e->passed)) &&
          atomic_load(&p->state.inconsistent))) {
@@ -639,6 +642,7 @@ wsrep_status_t ls_toi_end(wsrep_t *self, wsrep_conn_id_t conn, const wsrep_buf_t
         ls_outcome_acknowledged(p, toi->seqno);
     }
     const bool must_repeat = next == LS_NEXT_VOTE && vote(p, &ending, error);
+    const bool was_voted_down = ls_votes_failed(p, toi->seqno);
     ls_mutex_lock(&toi->lock);
     ls_trx_move(toi, LS_TRX_COMMITTED);
     ls_mutex_unlock(&toi->lock);
@@ -649,6 +653,9 @@ wsrep_status_t ls_toi_end(wsrep_t *self, wsrep_conn_id_t conn, const wsrep_buf_t
     }
     if (e != NULL) {
         follow_appliers(p, e, toi->seqno);
+    }
+    if (next == LS_NEXT_SUCCEEDED) {
+        ls_voted_down_refuse_ok(p, was_voted_down);
     }
     ls_trx_remove(&p->client->tois, toi);
     forget_local(p);
