@@ -15,7 +15,15 @@ must wait_until 60 arbitrator_counts 3 1
 must has_format 1 8
 must sql 2 "INSERT INTO t.k VALUES ('before')"
 data=$(node_dir 2)/data
-contents() { (cd "$data" && cksum grastate.dat t/* "$@") | cksum; }
+contents() { (cd "$data" && cksum grastate.dat t/*) | cksum; }
+keep_log() { rm -rf "$LS_WORK/log" && mkdir "$LS_WORK/log" && cp "$1"/lockstep-0*.sst "$LS_WORK/log"; }
+# has_kept_log FOLDER: the same segments, but for the end mark of 112 bytes, which every start of any release writes again.
+has_kept_log() {
+    local file
+    values_are = "$(cd "$LS_WORK/log" && wc -c lockstep-0*.sst)" "$(cd "$1" && wc -c lockstep-0*.sst)" || return 1
+    for file in "$1"/lockstep-0*.sst; do cmp -l "$file" "$LS_WORK/log/${file##*/}"; done |
+        awk 'NR == 1 { first = $1 } $1 < first || $1 >= first + 112 { exit 1 }'
+}
 has_size() { [ "$(status 1 wsrep_cluster_size)" = "$1" ]; }
 # goes_back: the previous release opens node2's files, and needs no SST.
 goes_back() {
@@ -27,13 +35,15 @@ goes_back() {
 
 say "  a node with its log"
 must node_stop 2
-before=$(contents "$data"/lockstep-0*.sst)
+before=$(contents)
+must keep_log "$data"
 log_mark 1 2
 node_launch 2
 expect "it waits, and names both ways out" wait_until 30 log_adds 2 "waiting for .*files have cluster format 8.*$WAYS_OUT"
 expect "  outside the cluster" has_size 2
 must node_stop 2
-expect_same "  its tables, position and log are unchanged" "$before" "$(contents "$data"/lockstep-0*.sst)"
+expect_same "  its tables and position are unchanged" "$before" "$(contents)"
+expect "  and so is its log" has_kept_log "$data"
 goes_back
 
 say "  a node without its log"
@@ -51,13 +61,13 @@ goes_back
 
 say "  the arbitrator"
 must node_stop 3
-must cp -a "$(arbitrator_state 3)" "$LS_WORK/state"
+must keep_log "$(arbitrator_state 3)"
 log_mark 3
 must arbitrator_of "$built" 3
 expect "it waits, and names both ways out" wait_until 30 log_adds 3 "files have cluster format 8.*$WAYS_OUT"
 expect "  outside the cluster" has_size 2
 must node_stop 3
-expect "  its log is unchanged" diff -r -x 'lockstep-identity.*' -x '*.txt' "$LS_WORK/state" "$(arbitrator_state 3)"
+expect "  its log is unchanged" has_kept_log "$(arbitrator_state 3)"
 must arbitrator_of "$built" 4
 expect "a new one exits" ends_within 30 4
 expect "  and names both ways out" log_says 4 "Not joining the cluster: it has cluster format 8.*$WAYS_OUT"
@@ -65,7 +75,7 @@ must arbitrator_of "$released" 3
 expect "0.7.0 continues on the first one's files" wait_until 60 arbitrator_counts 3 1
 
 say "  the way through 0.7.0"
-CTL=$released/lockstepctl expect "its upgrade-format works" eventually ctl_exits 0 1 upgrade-format --yes
+PROVIDER=$released/liblockstep.so expect "its upgrade-format works" eventually ctl_exits 0 1 upgrade-format --yes
 must wait_until 10 has_format 2 9
 must node_stop 3
 must arbitrator_of "$built" 3
