@@ -21,6 +21,7 @@ BuildRequires:  gcc, cmake >= 3.20, ninja-build, protobuf-c-compiler, checkpolic
 BuildRequires:  /usr/include/mysql/server/mysql/plugin.h, pkgconfig(libmariadb)
 BuildRequires:  pkgconfig(expat), pkgconfig(jansson), pkgconfig(libcurl), pkgconfig(libmicrohttpd), pkgconfig(libprotobuf-c)
 BuildRequires:  pkgconfig(libsystemd), pkgconfig(libuv), pkgconfig(libxxhash), pkgconfig(libzstd), pkgconfig(openssl), pkgconfig(zlib)
+Requires(pre):  coreutils, findutils
 Requires(post): (policycoreutils-python-utils if selinux-policy-targeted)
 
 %description
@@ -60,6 +61,11 @@ find %{buildroot} \( ! -type d -printf '/%%P\n' \) -o \( -path '%{buildroot}*/lo
     sed -E 's,^/etc/,%%config(noreplace) &,; s,^/usr/share/doc/,%%doc &,; s,^/usr/share/man/.*,&*,' >all.files
 grep -E '/garb[^/]*$' all.files >garb.files
 grep -vE '/garb[^/]*$' all.files >main.files
+
+# Both packages refuse a running node of too old a cluster format, before any file is replaced.
+%pre -f debian/lockstep.preinst
+
+%pre garb -f debian/lockstep.preinst
 
 # Only the timer that renews certificates is started: the operator restarts one node at a time. Port 9201 has no type of its own.
 %post

@@ -47,12 +47,3 @@ install(FILES plugin/arbitrator/lockstep-arbitrator.8 plugin/health/lockstep-hea
 install(CODE "file(CREATE_LINK lockstep-arbitrator.8 \"\$ENV{DESTDIR}\${CMAKE_INSTALL_PREFIX}/share/man/man8/garbd.8\" SYMBOLIC)")
 install(FILES README.md CHANGELOG.md CONTRIBUTING.md LICENSE DESTINATION share/doc/lockstep)
 install(DIRECTORY docs scripts/examples DESTINATION share/doc/lockstep)
-# Paths that release 0.1.0 installed stay valid, as links to the pages that have their subjects.
-foreach(link configuration.md=reference/options.md failures.md=operating/failures.md
-             installation.md=operating/install.md operations.md=operating/troubleshooting.md
-             status.md=reference/status.md)
-  string(REPLACE "=" ";" link ${link})
-  list(GET link 0 name)
-  list(GET link 1 page)
-  install(CODE "file(CREATE_LINK ${page} \"\$ENV{DESTDIR}\${CMAKE_INSTALL_PREFIX}/share/doc/lockstep/docs/${name}\" SYMBOLIC)")
-endforeach()

@@ -1,4 +1,5 @@
 /* lockstepctl: parses the command line and runs one command of the table. */
+#include "gcomm/core/config.h"
 #include "lockstep_version.h"
 #include "plugin/ctl/cli/arguments.h"
 #include "plugin/ctl/cli/interrupt.h"
@@ -28,7 +29,9 @@ static enum ls_ctl_exit run(int argc, char **argv)
         return LS_CTL_OK;
     }
     if (in.version) {
-        puts("lockstepctl " LS_VERSION_LONG);
+        /* The Helm chart's controller reads the formats. */
+        printf("lockstepctl " LS_VERSION_LONG ", cluster formats %d to %d\n",
+               LS_RECORD_FORMAT_LOWEST, LS_RECORD_FORMAT);
         return LS_CTL_OK;
     }
     if (ls_ctl_interrupt_start(&err) != LS_OK) {

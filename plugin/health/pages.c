@@ -150,6 +150,7 @@ static void set_latency(json_t *o, const struct ls_health_sample *s)
 static void set_details(json_t *o, const struct ls_health_sample *s)
 {
     set_text(o, "version", s, "lockstep_version");
+    set_number(o, "format", s, "lockstep_format");
     set_text(o, "cluster_name", s, "wsrep_cluster_name");
     set_text(o, "server_missing", s, "lockstep_server_missing");
     set_text(o, "server_mode", s, "lockstep_server_mode");

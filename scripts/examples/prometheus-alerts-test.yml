@@ -28,40 +28,14 @@ tests:
       - {series: 'lockstep_ordered_seqno{instance="a:9200"}', values: '0+5000x40'}
       - {series: 'lockstep_last_committed_seqno{instance="a:9200"}', values: '0+100x40'}
       - {series: 'lockstep_certificate_days{instance="a:9200"}', values: '14.1x10 13.9x20'}
-      # two nodes and an arbitrator, which leaves; garbd --sst joined for a backup, and the leader changed
-      - {series: 'lockstep_primary{instance="s1:9200"}', values: '1x90'}
-      - {series: 'lockstep_primary{instance="s2:9200"}', values: '1x90'}
-      - {series: 'lockstep_info{instance="s1:9200",cluster="two",leader="s1"}', values: '1x20 stale'}
-      - {series: 'lockstep_info{instance="s1:9200",cluster="two",leader="s2"}', values: '_x21 1x69'}
-      - {series: 'lockstep_info{instance="s2:9200",cluster="two",leader="s1"}', values: '1x90'}
-      - {series: 'lockstep_member_votes{instance="s1:9200",member="s1"}', values: '1x90'}
-      - {series: 'lockstep_member_votes{instance="s1:9200",member="s2"}', values: '1x90'}
-      - {series: 'lockstep_member_votes{instance="s1:9200",member="garb"}', values: '1x30 stale'}
-      - {series: 'lockstep_member_votes{instance="s1:9200",member="guest"}', values: '0x5 stale'}
-      - {series: 'lockstep_member_votes{instance="s2:9200",member="s1"}', values: '1x90'}
-      - {series: 'lockstep_member_votes{instance="s2:9200",member="s2"}', values: '1x90'}
-      - {series: 'lockstep_member_votes{instance="s2:9200",member="garb"}', values: '1x30 stale'}
-      # a node without quorum shows its last members; only the primary component counts
-      - {series: 'lockstep_primary{instance="p1:9200"}', values: '1x90'}
-      - {series: 'lockstep_primary{instance="p3:9200"}', values: '1x30 0x60'}
-      - {series: 'lockstep_info{instance="p1:9200",cluster="parted",leader="p1"}', values: '1x90'}
-      - {series: 'lockstep_info{instance="p3:9200",cluster="parted",leader="p1"}', values: '1x90'}
-      - {series: 'lockstep_member_votes{instance="p1:9200",member="p1"}', values: '1x90'}
-      - {series: 'lockstep_member_votes{instance="p1:9200",member="p3"}', values: '1x30 stale'}
-      - {series: 'lockstep_member_votes{instance="p3:9200",member="p1"}', values: '1x90'}
-      - {series: 'lockstep_member_votes{instance="p3:9200",member="p3"}', values: '1x90'}
       # a cluster that remembers its members: r2 is missing, and r3 was removed
       - {series: 'lockstep_primary{instance="r1:9200"}', values: '1x90'}
       - {series: 'lockstep_info{instance="r1:9200",cluster="remembers",leader="r1"}', values: '1x90'}
       - {series: 'lockstep_expected_size{instance="r1:9200"}', values: '3x30 2x60'}
-      - {series: 'lockstep_member_votes{instance="r1:9200",member="r1"}', values: '1x90'}
-      - {series: 'lockstep_member_votes{instance="r1:9200",member="r3"}', values: '1x30 stale'}
       - {series: 'lockstep_member_missing{instance="r1:9200",member="r2"}', values: '1x90'}
       # a full outage is LockstepNoPrimary
       - {series: 'lockstep_primary{instance="o1:9200"}', values: '1x30 0x60'}
       - {series: 'lockstep_info{instance="o1:9200",cluster="out",leader="o1"}', values: '1x90'}
-      - {series: 'lockstep_member_votes{instance="o1:9200",member="o1"}', values: '1x90'}
-      - {series: 'lockstep_member_votes{instance="o1:9200",member="o2"}', values: '1x90'}
     alert_rule_test:
       - eval_time: 12m
         alertname: LockstepNodeMissing
@@ -70,18 +44,6 @@ tests:
             exp_annotations:
               summary: "r2 is missing from cluster remembers"
               description: "lockstepctl status says why, and what to do."
-      - {eval_time: 5m, alertname: LockstepMemberMissing, exp_alerts: []}
-      - eval_time: 12m
-        alertname: LockstepMemberMissing
-        exp_alerts:
-          - exp_labels: {severity: warning, cluster: two, member: garb}
-            exp_annotations:
-              summary: "garb was a voting member of cluster two within the last day and has left"
-              description: "Restart it. If it was removed on purpose, this alert ends after a day."
-          - exp_labels: {severity: warning, cluster: parted, member: p3}
-            exp_annotations:
-              summary: "p3 was a voting member of cluster parted within the last day and has left"
-              description: "Restart it. If it was removed on purpose, this alert ends after a day."
       - {eval_time: 50s, alertname: LockstepNoPrimary, exp_alerts: []}
       - eval_time: 2m
         alertname: LockstepNoPrimary

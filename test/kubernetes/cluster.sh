@@ -4,9 +4,8 @@
 KUBE=${LS_KUBE_DIR:-/var/tmp/lockstep-kube}
 FIRST_ID=1900000000 # of the 65,536 that the user namespace gets
 ASSIGNED_ID=1000680000 # and of 10,000 further ones, in the range that OpenShift assigns
-RELEASED=8ca7683f
-FIRST_CHART=7bb769e1 # 0.5.0
-PREVIOUS=271ca7f7 # 0.6.0, the last release
+OLDER=271ca7f7 # 0.6.0, whose cluster format this release does not speak
+PREVIOUS=e467087f # 0.7.0, the last release
 VOLUMES=120
 
 kube_pid() { cat "$KUBE/pid"; }
@@ -57,30 +56,18 @@ derive_release() {
             'COPY lockstep-entrypoint lockstep-service /usr/local/bin/' 'COPY libexec /usr/local/libexec/lockstep'
 }
 
-# lockstep:10.11, as the released manifests name it, has the released provider and entrypoint.
 save_images() {
-    local file context=$LS_WORK/context
+    local context=$LS_WORK/context
     must make_image
     must mkdir "$context"
-    must "$LS_ROOT/scripts/build-release" $RELEASED
-    must cp "$LS_ROOT/build/releases/$RELEASED/liblockstep.so" "$context"
-    for file in lockstep-entrypoint container.cnf; do
-        released "$file" >"$context/$file" && chmod 755 "$context/$file" || return 1
-    done
     must cc -static -x c -o "$context/pause" - <<<'int pause(void); int main(void) { for (;;) pause(); }'
     must derive pause:1 'FROM scratch' 'COPY pause /' 'ENTRYPOINT ["/pause"]'
-    must derive lockstep:broken "FROM $IMAGE" 'COPY container.cnf /usr/lib/lockstep/liblockstep.so'
-    must derive lockstep:released "FROM $IMAGE" 'COPY liblockstep.so /usr/lib/lockstep/' 'COPY lockstep-entrypoint /usr/local/bin/' \
-        'COPY container.cnf /etc/mysql/mariadb.conf.d/62-container.cnf'
-    must derive_release first-chart $FIRST_CHART
+    must derive lockstep:broken "FROM $IMAGE" 'COPY pause /usr/lib/lockstep/liblockstep.so'
+    must derive_release older $OLDER
     must derive_release previous $PREVIOUS
     must podman tag "$IMAGE" localhost/lockstep:{10.11,next}
-    must podman save --quiet --multi-image-archive --output "$KUBE/images.tar" localhost/{pause:1,lockstep:{10.11,next,broken,previous,first-chart,released}}
-    # podman gives every name a registry. The later manifest counts.
-    tar -xOf "$KUBE/images.tar" manifest.json | sed 's,localhost/lockstep:released,lockstep:10.11,' >"$context/manifest.json" &&
-        tar -rf "$KUBE/images.tar" -C "$context" manifest.json
+    must podman save --quiet --multi-image-archive --output "$KUBE/images.tar" localhost/{pause:1,lockstep:{10.11,next,broken,previous,older}}
 }
-released() { git -c safe.directory="$LS_ROOT" -C "$LS_ROOT" show "$RELEASED:$RECIPE/$1"; }
 
 volumes() {
     local i

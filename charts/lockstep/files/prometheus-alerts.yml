@@ -51,20 +51,13 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "At most two nodes are serving: one more failure may cost the cluster its quorum"
-      - alert: LockstepNodeMissing # from cluster format 4 on; covers arbitrators, which have no endpoint
+      - alert: LockstepNodeMissing # covers arbitrators, which have no endpoint
         expr: max by (cluster, member) ((lockstep_member_missing and on (instance) lockstep_expected_size and on (instance) lockstep_primary == 1) * on (instance) group_left (cluster) lockstep:cluster)
         for: 5m
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.member }} is missing from cluster {{ $labels.cluster }}"
           description: "lockstepctl status says why, and what to do."
-      - alert: LockstepMemberMissing # the same below format 4; garbd --sst never votes and is not reported
-        expr: max by (cluster, member) (max_over_time(lockstep_member_votes[1d]) * on (instance) group_left (cluster) lockstep:cluster) == 1 unless on (cluster, member) ((lockstep_member_votes and on (instance) lockstep_primary == 1) * on (instance) group_left (cluster) lockstep:cluster) and on (cluster) ((lockstep_member_votes and on (instance) lockstep_primary == 1) * on (instance) group_left (cluster) lockstep:cluster) unless on (cluster) (lockstep_expected_size * on (instance) group_left (cluster) lockstep:cluster)
-        for: 5m
-        labels: {severity: warning}
-        annotations:
-          summary: "{{ $labels.member }} was a voting member of cluster {{ $labels.cluster }} within the last day and has left"
-          description: "Restart it. If it was removed on purpose, this alert ends after a day."
       - alert: LockstepPaused
         expr: rate(lockstep_flow_control_paused_seconds_total[1m]) > 0.2
         for: 1m

@@ -2,8 +2,6 @@
 {{- $name := include "lockstep.fullname" . }}
 {{- $own := .Values.controller | default dict }}
 {{- $metadata := include "lockstep.metadata" (list . "controller" "-controller") | nindent 2 }}
-{{- /* A rollback to 0.5.0's chart first runs that chart's job, which needs an account of this name. */}}
-{{- $account := include "lockstep.metadata" (list . "upgrade" "-upgrade") | nindent 2 }}
 {{- $scripts := (.Files.Glob "files/controller/*").AsConfig }}
 {{- $pods := list }}
 {{- range until (include "lockstep.maxNodes" . | int) }}{{ $pods = append $pods (printf "%s-%d" $name .) }}{{ end }}
@@ -19,11 +17,11 @@
 {{- $tls := ternary (print $name "-tls") "" (empty .Values.tls.existingSecret) }}
 apiVersion: v1
 kind: ServiceAccount
-metadata: {{- $account }}
+metadata: {{- $metadata }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
-metadata: {{- $account }}
+metadata: {{- $metadata }}
 rules:
   - {apiGroups: [apps], resources: [statefulsets], verbs: [list]}
   - {apiGroups: [""], resources: [pods, persistentvolumeclaims], verbs: [list]}
@@ -36,10 +34,10 @@ rules:
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
-metadata: {{- $account }}
-roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: {{ $name }}-upgrade}
+metadata: {{- $metadata }}
+roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: {{ $name }}-controller}
 subjects:
-  - {kind: ServiceAccount, name: {{ $name }}-upgrade, namespace: {{ quote .Release.Namespace }}}
+  - {kind: ServiceAccount, name: {{ $name }}-controller, namespace: {{ quote .Release.Namespace }}}
 ---
 apiVersion: v1
 kind: ConfigMap
@@ -61,7 +59,7 @@ spec:
     metadata: {{- include "lockstep.podMetadata" (list . "controller" $own (dict "lockstep/scripts" (sha256sum $scripts))) | nindent 6 }}
     spec:
       {{- include "lockstep.pod" . | nindent 6 }}
-      serviceAccountName: {{ $name }}-upgrade
+      serviceAccountName: {{ $name }}-controller
       terminationGracePeriodSeconds: 10
       {{- with $own.affinity }}
       affinity: {{ toJson . }}

@@ -310,7 +310,7 @@ static bool check_format(struct ls_ctl_node *n)
 {
     const int64_t format = ls_ctl_status_number(n, "lockstep_format", 0);
 
-    if (ls_ctl_common.only_reads || format == 0 || format >= LS_FORMAT_OTHER_ENGINES) {
+    if (ls_ctl_common.only_reads || format == 0 || format >= LS_RECORD_FORMAT_LOWEST) {
         return true;
     }
     ls_ctl_disconnect(n);
@@ -318,7 +318,7 @@ static bool check_format(struct ls_ctl_node *n)
     snprintf(n->error, sizeof(n->error),
              "its cluster format is %" PRId64 ", and this lockstepctl needs %d. Use the node's "
              "own lockstepctl",
-             format, LS_FORMAT_OTHER_ENGINES);
+             format, LS_RECORD_FORMAT_LOWEST);
     return false;
 }
 

@@ -58,7 +58,7 @@ unsigned ls_node_format(struct ls_provider *p)
 
 void ls_node_note_format(struct ls_provider *p, unsigned format, int64_t seqno)
 {
-    if (format < LS_FORMAT_OTHER_ENGINES) {
+    if (format < LS_RECORD_FORMAT_LOWEST) {
         atomic_store(&p->cluster.old_format_below, INT64_MAX);
     } else if (atomic_load(&p->cluster.old_format_below) == INT64_MAX) {
         atomic_store(&p->cluster.old_format_below, seqno);

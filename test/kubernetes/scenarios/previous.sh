@@ -1,10 +1,10 @@
-# A release of 0.6.0's chart and image takes today's chart: with a broken image and a rollback, with its own image, and with today's.
+# A release of 0.7.0's chart and image takes today's chart: with a broken image and a rollback, with its own image, and with today's.
 install_former "$PREVIOUS" previous
 before=$(identities)
 
 must quietly change --set image=localhost/lockstep:broken
 must within 300 says broken images db-{0..2}
-expect "a rollback to 0.6.0's chart ends" quietly helm rollback db 1 --wait --timeout 10m
+expect "a rollback to 0.7.0's chart ends" quietly helm rollback db 1 --wait --timeout 10m
 expect_same "with the former image" localhost/lockstep:previous "$(images db-{0..2})"
 
 pods=$(uids db-{0..2})
@@ -18,6 +18,7 @@ expect_same "each once" 3 "$(controller_log | grep -c replacing)"
 
 expect "the upgrade of the image ends" quietly guide max_connections=500
 expect_same "all pods have it" localhost/lockstep:next "$(images db-{0..2})"
+expect "the controller says that the raise is due" says "format is 9.*upgrade-format" controller_log
 expect "the cluster format can be raised" quietly in_pod db-0 lockstepctl upgrade-format --yes
 expect "the cluster never lost quorum" kept_writing 2
 expect_same "the Secrets, claims, Services and the cluster are the same" "$before" "$(identities)"

@@ -41,6 +41,7 @@ def document($env; $seen): {
     backups: ($env.BACKUPS != "false"),
     secrets: {tls: secret($env.TLS_SECRET; $seen.tls), auth: secret($env.AUTH_SECRET; $seen.auth)},
     has_root_password: ($seen.password != ""),
+    lowest_format: [$seen.version // "" | capture("cluster formats (?<lowest>[0-9]+)").lowest | tonumber][0],
     sets: (.[0] | by_name(.metadata.name; statefulset)),
     pods: (.[1] | by_name(.metadata.name; pod)),
     claims: (.[2] | by_name(.metadata.name; volume_claim)),
@@ -51,7 +52,13 @@ def document($env; $seen): {
 def endpoints:
     (.members - [.name + "-arbitrator-0"])[] as $name | .pods[$name] | select(.address != null and .phase != "ending") | "\($name) \(.address)";
 
+# Prints the address of a node to ask for the cluster format, if the image needs one and no health endpoint shows it, as up to 0.7.0.
+def format_witness:
+    select(.lowest_format != null and .has_root_password)
+    | [(.pods // {})[] | select(.health.cluster_status == "Primary")]
+    | select(all(.[]; .health.format == null)) | .[0].address // empty;
+
 # The input is the text of /health. What is no report becomes {}.
 def health:
     [try fromjson catch null][0]
-    | if type == "object" then {up, writer, cluster_status, majority_heard, state, member_rows, missing, jobs} | del(.[] | nulls) else {} end;
+    | if type == "object" then {up, writer, cluster_status, majority_heard, state, format, member_rows, missing, jobs} | del(.[] | nulls) else {} end;

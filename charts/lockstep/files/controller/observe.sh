@@ -3,6 +3,7 @@ ACCOUNT=/var/run/secrets/kubernetes.io/serviceaccount
 NAMESPACE=$(<$ACCOUNT/namespace)
 CORE=api/v1/namespaces/$NAMESPACE
 ROOT_PASSWORD=/run/auth/root-password
+VERSION=$(lockstepctl --version) # the members get this image too
 
 url_host() { if [[ $1 = *:* ]]; then echo "[$1]"; else echo "$1"; fi; }
 
@@ -14,6 +15,13 @@ api() {
 }
 # merge PATH JSON
 merge() { BODY=merge-patch+json api "$1" --request PATCH --data "$2" >/dev/null; }
+
+# as_root COMMAND ARGUMENT...: runs lockstepctl with root's password.
+as_root() {
+    local password=''
+    IFS= read -r -d '' password <"$ROOT_PASSWORD"
+    MYSQL_PWD=$password lockstepctl "$1" --no-defaults --user root "${@:2}"
+}
 
 # list PATH: prints the API's answer, or null.
 list() {
@@ -41,11 +49,15 @@ observe() {
         list "$CORE/pods?$selector"
         list "$CORE/persistentvolumeclaims"
     } | jq -L "$HERE" --slurp --argjson memory "$1" --arg namespace "$NAMESPACE" --arg password "$(ls $ROOT_PASSWORD 2>/dev/null)" \
+        --arg version "$VERSION" \
         --arg tls "$(secret_state "$TLS_SECRET")" --arg auth "$(secret_state "$AUTH_SECRET")" 'include "observe"; document(env; $ARGS.named)') || return
     while read -r pod address; do
         answer=$(curl --silent --noproxy '*' --max-time 3 "http://$(url_host "$address"):9200/health") || continue
         document=$(jq -L "$HERE" --arg pod "$pod" --rawfile answer <(echo "$answer") \
             'include "observe"; .pods[$pod].health = ($answer | health)' <<<"$document") || return
     done < <(jq -L "$HERE" --raw-output 'include "observe"; endpoints' <<<"$document")
-    echo "$document"
+    address=$(jq -L "$HERE" --raw-output 'include "observe"; format_witness' <<<"$document") || return
+    answer=''
+    [ -z "$address" ] || answer=$(as_root status --host "$address" --json 2>/dev/null | jq .format)
+    jq --argjson format "${answer:-null}" '.format_by_sql = $format' <<<"$document"
 }

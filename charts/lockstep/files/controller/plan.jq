@@ -5,6 +5,8 @@
 #   name, namespace, revision, members, backups    what the values ask for
 #   secrets.tls, secrets.auth    `name` and `state` (protected, unprotected, missing); absent for a Secret of the user's own
 #   has_root_password            the controller has mounted it
+#   lowest_format                the oldest cluster format that the image joins; null up to 0.7.0, which joins any
+#   format_by_sql                the cluster format, asked only if no `health` has it
 #   sets[NAME]                   the `revision` of its manifest, and the `template` that new pods get
 #   claims[NAME]                 whether it is labelled as `removed`, and whether it is `ending`
 #   pods[NAME]                   `uid`, `address`, `template`, and
@@ -127,6 +129,21 @@ def await_departures:
     ((.pods[nodes[]].health | select(.cluster_status == "Primary") | (.member_rows // [])[].name) as $pod
      | select(is_former($pod)) | wait("waiting for \($pod) to leave the cluster"));
 
+def primary_health: [.pods[nodes[]].health | select(.cluster_status == "Primary")];
+def cluster_format: [primary_health[].format // empty][0] // .format_by_sql;
+def raise_command: "'\(kubectl) exec \(.members[0]) -- lockstepctl upgrade-format --yes'";
+
+# A new pod could not join a running cluster of an older format. Without a primary component all pods go together, which raises it.
+def await_format:
+    select(.lowest_format != null and primary_health != [] and any(.members[] as $pod | is_outdated($pod); .))
+    | if cluster_format == null then
+          wait("no pod is replaced, because the cluster format cannot be read. Put root's present password into the Secret")
+      elif cluster_format < .lowest_format then
+          wait("no pod is replaced, because the cluster has format \(cluster_format) and the image needs \(.lowest_format)."
+              + " Either upgrade to the image of Lockstep 0.7.0 first, and run \(raise_command)."
+              + " Or, with an outage, run '\(kubectl) delete pods --selector lockstep/member-of=\(.name)'")
+      else empty end;
+
 # Says why the rollout cannot go on.
 def obstacle:
     unsynced as $unsynced
@@ -158,6 +175,7 @@ def replace_member:
     | evict($safe | reverse | sort_by($pods[.] | [.available, .health.writer == true])[:1]; "outdated, and all other pods were Synced");
 
 def replace_pods:
+    await_format,
     replace_outsiders,
     (select(unsynced | length <= 1) | await_departures, replace_member),
     (select(unsynced != []) | wait(obstacle));
@@ -190,7 +208,14 @@ def await_backups:
 
 # ---- The rules in their order ----
 
-def done: {do: "rest", why: "done: all \(.members | length) pods are up to date"};
+# The controller leaves the raise to the operator, because it rules out a rollback.
+def format_advice:
+    cluster_format as $format
+    | ([primary_health[].member_rows // [] | .[].format_supported] | min) as $supported
+    | if $format == null or $supported == null or $format >= $supported then ""
+      else ". The cluster format is \($format). Once you will not roll back, run \(raise_command), which the next release needs" end;
+
+def done: {do: "rest", why: "done: all \(.members | length) pods are up to date\(format_advice)"};
 
 # A pod looks at its volume only once it can mount the certificates, so those come before the passwords. A node that fails after
 # the rollout heals by itself, and leaves the controller ready.

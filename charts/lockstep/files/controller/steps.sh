@@ -30,9 +30,8 @@ step_unlabel_claim() { change_claim unlabelled merge '{"metadata":{"labels":{"lo
 step_delete_claim() { change_claim deleted api --request DELETE; }
 
 step_remove_member() {
-    local answer password=''
-    IFS= read -r -d '' password <"$ROOT_PASSWORD"
-    if answer=$(MYSQL_PWD=$password lockstepctl remove --no-defaults --host "$(field host)" --user root --keep-login --yes "$(field uuid)" 2>&1); then
+    local answer
+    if answer=$(as_root remove --host "$(field host)" --keep-login --yes "$(field uuid)" 2>&1); then
         report "removed $(field pod) from the cluster"
     else
         report "$(field pod) is not removed. If the login was refused, put root's present password into the Secret. ${answer: -500}"
