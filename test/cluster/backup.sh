@@ -5,6 +5,15 @@
 on() { PATH=$(server_path) "${CTL:-$(ctl_program)}" --defaults-file="$(node_dir "$1")/my.cnf" "${@:2}" </dev/null; }
 connected() { on "$1" --user=app --socket="$(node_dir "$1")/sock" "${@:2}"; }
 
+# cluster_of_old_tools COMMIT: node 1 is a new cluster of that release, and $released is its lockstepctl.
+cluster_of_old_tools() {
+    # shellcheck disable=SC2034 # for the caller
+    released=$LS_ROOT/build/releases/$1/lockstepctl
+    NODES=1
+    "$LS_ROOT/scripts/build-release" "$1" && install -m 644 "${released%/*}/liblockstep.so" "$LS_WORK/$1.so" && node_wipe 1 &&
+        node_start 1 "--wsrep-provider=$LS_WORK/$1.so" --wsrep-new-cluster
+}
+
 # backs_up CODE NODE
 backs_up() { exits_with "$1" connected "$2" backup "$LS_WORK/archive"; }
 newest_backup() { find "$LS_WORK/archive/backups" -mindepth 1 -maxdepth 1 -type d | sort | tail -n 1; }
@@ -27,11 +36,11 @@ restores_to() {
     new_machine "$2" && exits_with "$1" on "$2" restore "$LS_WORK/archive" --datadir "$(node_dir "$2")/data" --yes "${@:3}"
 }
 
-# A page-compressed table t.packed, whose UPDATE is only in the redo log.
+# packed_table NODE [ARG...]: a page-compressed table t.packed, whose UPDATE is only in the redo log.
 packed_table() {
     sql "$1" "CREATE TABLE t.packed (id INT PRIMARY KEY, n INT, v TEXT) PAGE_COMPRESSED=1;
         INSERT INTO t.packed SELECT seq, 0, REPEAT('x', 2000) FROM t.seq_1_to_2000" &&
-        node_stop "$1" && node_start "$1" --wsrep-new-cluster && sql "$1" "UPDATE t.packed SET n = 1"
+        node_stop "$1" && node_start "$@" --wsrep-new-cluster && sql "$1" "UPDATE t.packed SET n = 1"
 }
 
 # archiver_start NODE: for the archive of its option file.

@@ -7,19 +7,16 @@ profile_without encryption "0.2.0 cannot back up encrypted tables"
 profile_without mariabackup "0.2.0 sends that password with another name"
 profile_without compression "the first backup must be sound"
 test_begin
-must "$LS_ROOT/scripts/build-release" 983d4120
-released=$LS_ROOT/build/releases/983d4120/lockstepctl
 NODE_CNF="plugin-load=provider_lz4
 innodb-compression-algorithm=lz4"
-NODE_OPTIONS="cluster.format=4" # the last whose log 0.2.0 reads
-must cluster_start 1
+must cluster_of_old_tools 983d4120
 lists() { exits_with "$1" on 1 backup list "$LS_WORK/archive" --json && ctl_json "[b['suspect'] for b in j['backups']] == $2"; }
 updated_rows() { sql 2 "SELECT SUM(n) FROM t.packed"; }
 
 must sql 1 "CREATE DATABASE t; CREATE DATABASE old"
 CTL=$released must backs_up 0 1
 sound=$(newest_backup)
-must packed_table 1
+must packed_table 1 "--wsrep-provider=$LS_WORK/983d4120.so"
 CTL=$released must backs_up 0 1
 harmed=$(newest_backup)
 must archive_all 1
@@ -37,6 +34,8 @@ node_kill 2
 printf '%s\n' '[mariabackup]' databases-exclude=old >>"$(node_dir 1)/my.cnf"
 CTL=$released must backs_up 0 1
 rm "$sound/mariabackup.txt"
+must node_stop 1
+must node_start 1
 must backs_up 0 1
 expect "a partial backup is suspect, and one without its output; a new backup ends the problem" lists 0 "[True, True, True, False]"
 expect "the partial one is called so" ctl_said "it is a partial copy"

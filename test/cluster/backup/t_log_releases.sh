@@ -1,12 +1,12 @@
 # shellcheck shell=bash
-# The write-set log between this release and the last: each opens the other's, and the last one refuses an encrypted
-# log without changing it.
+# The write-set log between this release and the last: each opens the other's,
+# also once it is encrypted.
 # shellcheck source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
-profile_without log_key "the old release has no such option"
+profile_without log_key "the test sets the option itself"
 test_begin
-must "$LS_ROOT/scripts/build-release" 4fc6e78
-must install -m 644 "$LS_ROOT/build/releases/4fc6e78/liblockstep.so" "$LS_WORK/old.so"
+must "$LS_ROOT/scripts/build-release" e467087f
+must install -m 644 "$LS_ROOT/build/releases/e467087f/liblockstep.so" "$LS_WORK/old.so"
 old=--wsrep-provider=$LS_WORK/old.so
 must with_plugin
 must cluster_prepare 2
@@ -18,7 +18,6 @@ keys=$LS_WORK/keys
 must eval "echo '1;$(openssl rand -hex 32)' >$keys && chmod 600 $keys && server_owns $keys"
 
 write() { sql 1 "$(for _ in $(seq "$1"); do echo 'UPDATE t.b SET n = n + 1;'; done)"; }
-log_sum() { cat "$(node_dir 2)"/data/lockstep-0*.log | md5sum; }
 uses_keys() { [ "$(status 2 lockstep_log_keys)" = "$1" ]; }
 set_option() { sql 2 "SET GLOBAL wsrep_provider_options='$1'"; }
 # restart WHAT [ARG]: node2 misses a write, and returns with its log.
@@ -42,21 +41,10 @@ restart "and the last release opens this one's" "$old"
 must sed -i "s#^wsrep-provider-options=\"#&log.key_file=$keys;#" "$(node_dir 2)/my.cnf"
 restart "encryption starts on an existing log"
 expect "which then has both kinds of segments" wait_until 30 uses_keys none,1
-must node_stop 2
-before=$(log_sum)
-must cp "$(node_dir 2)/my.cnf" "$LS_WORK/with-key.cnf"
-must sed -i "s#log.key_file=$keys;##" "$(node_dir 2)/my.cnf"
-log_mark 2
-node_launch 2 "$old"
-expect "the last release refuses that log" ends_within 60 2
-expect "for its format" log_adds 2 "written in format 3"
-node_kill 2
-expect_same "and leaves it as it was" "$before" "$(log_sum)"
-
-must cp "$LS_WORK/with-key.cnf" "$(node_dir 2)/my.cnf"
-must node_start 2
+restart "which the last release opens too" "$old"
+restart "and this one again"
 must set_option "log.encrypt=no;log.retention=PT0S"
 is_clear() { sql 1 "INSERT INTO t.b (id) SELECT MAX(id) + 1 FROM t.b" && uses_keys none; }
 expect "without encryption the encrypted segments expire" wait_until 200 is_clear
 must sed -i "s#log.key_file=$keys;##" "$(node_dir 2)/my.cnf"
-restart "then the last release opens the log again" "$old"
+restart "then the log opens without the key"

@@ -5,10 +5,8 @@
 . "$(dirname "$0")/backup.sh"
 . "$(dirname "$0")/binlog.sh"
 test_begin
-must "$LS_ROOT/scripts/build-release" 9404e66b
 NODE_CNF=$BINLOG_CNF
-NODE_OPTIONS="cluster.format=5" # the last whose log 0.3.0 reads
-must cluster_start 1
+must cluster_of_old_tools 9404e66b
 must keys_table 1 t.k
 
 # has_only_domain DOMAIN: the restored node, after a start and a commit.
@@ -18,10 +16,12 @@ has_only_domain() {
     [[ $state =~ ^$1-1-[0-9]+$ ]] || { say "    its GTIDs are $state" && return 1; }
 }
 
-CTL=$LS_ROOT/build/releases/9404e66b/lockstepctl must backs_up 0 1
+CTL=$released must backs_up 0 1
 must restores_to 0 2 --to latest
 expect "a backup of 0.3.0 gets the domain of the option file" has_only_domain 7
 
+must node_stop 1
+must node_start 1
 must backs_up 0 1
 NODE_CNF=${BINLOG_CNF/domain-id=7/domain-id=8} must restores_to 0 2 --to latest
 expect "that domain counts more than the backup's" has_only_domain 8

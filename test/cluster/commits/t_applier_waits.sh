@@ -1,13 +1,11 @@
 # At innodb_flush_log_at_trx_commit=1, an OK waits only for the appliers of nodes on which clients read. Monitoring and inserts do not
-# count. A node of 0.5.0 cannot say that, so it is waited for.
+# count.
 # shellcheck shell=bash source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
 # shellcheck source=scripts/lib/session.sh
 . "$(dirname "$0")/../../scripts/lib/session.sh"
 NODE_CNF="innodb-flush-log-at-trx-commit=1"
 test_begin
-must "$LS_ROOT/scripts/build-release" 7bb769e1
-must install -m 644 "$LS_ROOT/build/releases/7bb769e1/liblockstep.so" "$LS_WORK/old.so"
 must with_plugin
 must cluster_start 2
 must sql 1 "CREATE DATABASE t; CREATE TABLE t.k (id SERIAL)"
@@ -44,13 +42,3 @@ expect "a restart ends that" commits_wait no
 must sql 2 "DELETE FROM t.k WHERE id = 0"
 expect "a statement that looks for rows counts as a read" commits_wait yes
 expect "all nodes have the same rows" tables_equal "1 2" t.k
-
-must cluster_stop
-rm -rf "$(node_dir 1)" "$(node_dir 2)"
-NODE_OPTIONS+="cluster.format=7;"
-must cluster_start 2
-must sql 1 "CREATE DATABASE t; CREATE TABLE t.k (id SERIAL)"
-expect "in format 7 too, no commit waits for a node without readers" commits_wait no
-restart --wsrep-provider="$LS_WORK/old.so"
-expect "a node of 0.5.0 is waited for" commits_wait yes
-expect "and has the same rows" tables_equal "1 2" t.k

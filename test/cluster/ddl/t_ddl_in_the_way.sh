@@ -2,6 +2,7 @@
 # waits for that lock, and the view for its turn: who is in the way gives the lock back, and an applier makes the view.
 . "$(dirname "$0")/lib.sh"
 test_begin
+NODE_OPTIONS="ddl.build_ahead=no;" # so that the long ALTER holds the order up
 must cluster_start 2
 must sql 1 "CREATE DATABASE d"
 must sql 1 "CREATE TABLE d.big (i INT PRIMARY KEY AUTO_INCREMENT, c VARCHAR(100)); CREATE TABLE d.t (i INT PRIMARY KEY)"
