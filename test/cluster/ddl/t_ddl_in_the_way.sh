@@ -1,5 +1,5 @@
 # CREATE VIEW locks the tables that it reads before it gets its place in the order. A change of such a table that has an earlier place
-# waits for that lock, and the view for its turn: who is in the way gives the lock back, and an applier makes the view.
+# waits for that lock, and the view for its turn: who is in the way gives the lock back, and the view is withdrawn on all nodes.
 . "$(dirname "$0")/lib.sh"
 test_begin
 NODE_OPTIONS="ddl.build_ahead=no;" # so that the long ALTER holds the order up
@@ -25,6 +25,8 @@ for appliers in 1 4 3; do
     done
     must sql 1 "SET GLOBAL wsrep_slave_threads = 1" # told to whoever applies next: the view's applier
     expect "the view's client gets an answer" wait_until 60 ended $view
+    expect "which is an error" grep "^ERROR 1180 .*No node executes the statement" "$LS_WORK/view"
+    expect "so the view can be created again" wait_until 20 sql 2 "CREATE VIEW d.v$appliers AS SELECT i FROM d.t"
     for i in 1 2; do
         expect "node$i has the column and the view" wait_until 20 sql $i "SELECT c$appliers FROM d.t; SELECT i FROM d.v$appliers"
     done
