@@ -8,6 +8,7 @@
 #include "plugin/provider/mariadb/server/abi/symbols.h"
 #include "plugin/provider/mariadb/server/durability/innodb.h"
 #include "plugin/provider/mariadb/server/session/session.h"
+#include "plugin/provider/mariadb/server/session/shared_limits.h"
 #include "plugin/provider/mariadb/server/session/statement_session.h"
 #include "plugin/provider/mariadb/server/sql/nested_sql.h"
 #include "plugin/provider/mariadb/server/transparent/transparent.h"
@@ -126,6 +127,7 @@ static char *add_settings(const struct ls_innodb *innodb, const struct ls_sql_te
         command == LS_COMMAND_ROWS || ls_session_creates_sequence()) {
         ls_session_unusual_settings(false, settings, sizeof(settings));
         ls_innodb_add_own_defaults(innodb, settings, sizeof(settings));
+        ls_shared_limits_add(text, settings, sizeof(settings));
     } else if (ls_sql_is_on_accounts(text)) {
         ls_session_unusual_settings(true, settings, sizeof(settings));
     }

@@ -7,6 +7,7 @@
 #include "plugin/provider/mariadb/server/abi/server.h"
 #include "plugin/provider/mariadb/server/abi/symbols.h"
 #include "plugin/provider/mariadb/server/applier/applier_limits.h"
+#include "plugin/provider/mariadb/server/applier/skipping_mode.h"
 #include "plugin/provider/mariadb/server/durability/innodb.h"
 #include "plugin/server/constants.h"
 #include "plugin/sql/rewrite.h"
@@ -29,16 +30,14 @@ static const void *trust_variable;
 static _Atomic size_t timer_word; /* of its callback in a connection; 0: unknown */
 static void *_Atomic timed_out;   /* the last client whose time ran out while it was exempt */
 
-/* All are as wide as a long. */
+/* All are as wide as a long. An applier loses those of applier_limits.h too. */
 static struct limit {
     const char *name;
     unsigned long none;
     bool of_appliers; /* only */
     const void *variable;
 } limits[] = {
-    {"lock_wait_timeout", LS_LONG_TIMEOUT, true, NULL}, /* the server lifts a client's */
-    {"alter_algorithm", 0, true, NULL},                 /* a client's makes it a held statement */
-    {"enforce_storage_engine", 0, true, NULL},          /* a client's is sent along */
+    {"alter_algorithm", 0, true, NULL}, /* a client's makes it a held statement */
     {"max_session_mem_used", INT64_MAX, false, NULL},
     {"max_tmp_session_space_usage", INT64_MAX, false, NULL},
     {"tmp_disk_table_size", INT64_MAX, false, NULL},
@@ -295,6 +294,7 @@ void ls_exempt_applier(const void *events, size_t size)
     if (connection == NULL) {
         return;
     }
+    ls_applier_limits_lift();
     lift_limits(connection, true);
     if (ls_rewrite_read(events, size, &query)) {
         if (ls_sql_is_on_proxies(&query.text)) {
@@ -315,6 +315,7 @@ void ls_exempt_rows(void)
         connection[word] = (uintptr_t)ignore_timeout;
     }
     ls_applier_limits_lift();
+    ls_skipping_mode_refuse();
 }
 
 bool ls_exempt_commit_begin(void *connection)

@@ -5,6 +5,7 @@
 #include "plugin/provider/mariadb/server/abi/patches.h"
 #include "plugin/provider/mariadb/server/abi/server.h"
 #include "plugin/provider/mariadb/server/abi/symbols.h"
+#include "plugin/provider/mariadb/server/applier/skipping_mode.h"
 #include "plugin/provider/mariadb/server/durability/async_replica.h"
 #include "plugin/provider/mariadb/server/sql/local_sql.h"
 #include "plugin/provider/mariadb/server/sql/own_session.h"
@@ -57,7 +58,11 @@ static const char settings[] =
     "@@log_bin_trust_function_creators";
 
 static const char modes[] =
-    "SELECT @@wsrep_mode LIKE '%REPLICATE_MYISAM%', @@wsrep_mode LIKE '%REPLICATE_ARIA%'";
+    "SELECT @@wsrep_mode LIKE '%REPLICATE_MYISAM%', @@wsrep_mode LIKE '%REPLICATE_ARIA%', "
+    "@@wsrep_mode LIKE '%" LS_SKIPPING_MODE "%'";
+static const char end_skipping[] =
+    "SET GLOBAL wsrep_mode = TRIM(BOTH ',' FROM REPLACE(CONCAT(',', @@wsrep_mode, ','), "
+    "'," LS_SKIPPING_MODE ",', ','))";
 
 static struct {
     volatile bool has_binlog, engines_up;
@@ -275,8 +280,9 @@ static void take_settings(void *ctx, const struct ls_own_row *row)
     take_texts(row->values[SST_METHOD], row->values[BINLOG_INDEX]);
 }
 
-static void take_mode(void *ctx, const struct ls_own_row *row)
+static void take_mode(void *skips, const struct ls_own_row *row)
 {
+    *(bool *)skips = number_in(row, 2) != 0;
     copy.mode = (number_in(row, 0) != 0 ? LS_WSREP_MODE_REPLICATE_MYISAM : 0) |
                 (number_in(row, 1) != 0 ? LS_WSREP_MODE_REPLICATE_ARIA : 0);
 }
@@ -340,8 +346,12 @@ static unsigned read_settings(struct ls_own_session *s)
 {
     set_wanted_domain(s);
     const unsigned error = ls_own_session_query(s, settings, take_settings, NULL);
+    bool skips = false;
 
-    (void)ls_own_session_query(s, modes, take_mode, NULL);
+    (void)ls_own_session_query(s, modes, take_mode, &skips);
+    if (skips && ls_own_session_query(s, end_skipping, NULL, NULL) == 0) {
+        ls_skipping_mode_report();
+    }
     if (ls_own_session_query(s, "SELECT @@GLOBAL.tx_read_only", take_only_reads, NULL) != 0) {
         (void)ls_own_session_query(s, "SELECT @@GLOBAL.transaction_read_only", take_only_reads,
                                    NULL);

@@ -11,6 +11,9 @@ void ls_applier_limits_find(void);
 /* Lifts the limits of this thread's connection, an applier's or a replay's. The timer of
  * max_statement_time is left to hooks/exempt.h. Call it before each write-set. */
 void ls_applier_limits_lift(void);
+/* Then lets the rows of a CREATE TABLE ... SELECT fill a MEMORY table, as they have on their
+ * origin. A TOI statement brings its origin's limit along instead. */
+void ls_applier_limits_lift_table_size(const wsrep_buf_t *events);
 
 /* Puts a statement that lifts the limits before a fragment's events, because the server applies
  * those on a connection that the provider never sees. Points *events to the copy, and returns that

@@ -8,6 +8,7 @@
 #include "plugin/provider/mariadb/server/schema/frm_file.h"
 #include "plugin/provider/mariadb/server/schema/table_traits.h"
 #include "plugin/provider/mariadb/server/session/session.h"
+#include "plugin/provider/mariadb/server/session/shared_limits.h"
 #include "plugin/server/constants.h"
 #include "plugin/sql/misread.h"
 #include "plugin/sql/search.h"
@@ -107,6 +108,7 @@ static const char *check_dml(struct review *r, const struct ls_sql_text *text, c
 
     r->has_dml = true;
     r->updates_join |= ls_sql_updates_join(text);
+    hazard = hazard != NULL ? hazard : ls_shared_limits_find_hazard(r->t->session, text);
     if (hazard != NULL) {
         return hazard;
     }
