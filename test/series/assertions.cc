@@ -346,6 +346,7 @@ INLINE void check_plugins()
     FIELD(ls_sql_service, init, sql_service_st, mysql_init_func);
     FIELD(ls_sql_service, connect_local, sql_service_st, mysql_real_connect_local_func);
     FIELD(ls_sql_service, error_number, sql_service_st, mysql_errno_func);
+    FIELD(ls_sql_service, error_text, sql_service_st, mysql_error_func);
     FIELD(ls_sql_service, query, sql_service_st, mysql_real_query_func);
     FIELD(ls_sql_service, store_result, sql_service_st, mysql_store_result_func);
     FIELD(ls_sql_service, free_result, sql_service_st, mysql_free_result_func);

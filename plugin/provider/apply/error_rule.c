@@ -3,6 +3,7 @@
 #include "plugin/provider/apply/error_rule.h"
 
 #include "plugin/provider/ddl/rules/error_classes.h"
+#include "plugin/provider/mariadb/server/schema/absent_table.h"
 #include "plugin/server/constants.h"
 
 #include <errno.h>
@@ -203,12 +204,18 @@ static bool is_file_refused(unsigned code, const char *message)
     return label != NULL && IS_AMONG(wrapped_code(code, label), of_system);
 }
 
+static bool is_table_unopened(unsigned code, const char *message, size_t size)
+{
+    return code == LS_ER_NO_SUCH_TABLE && ls_absent_table_has_file(message, size);
+}
+
 bool ls_error_is_shortage(unsigned code, const char *message)
 {
     static const unsigned of_system[] = {ENOMEM, EMFILE, ENOSPC, EDQUOT};
 
     return is_wrapper(code) ? IS_AMONG(wrapped_code(code, message), of_system)
-                            : IS_AMONG(code, of_shortage) || is_file_refused(code, message);
+                            : IS_AMONG(code, of_shortage) || is_file_refused(code, message) ||
+                                  is_table_unopened(code, message, strlen(message));
 }
 
 /* In every language the server prints such a number before its meaning: 13 "Permission denied". */
@@ -231,14 +238,14 @@ bool ls_error_is_of_system(unsigned code, const char *message)
 {
     const unsigned quoted = quoted_code(message);
 
-    return code < FIRST_SERVER_ERROR || is_wrapper(code) || IS_AMONG(code, of_shortage) ||
+    return code < FIRST_SERVER_ERROR || is_wrapper(code) || ls_error_is_shortage(code, message) ||
            code == LS_ER_OUT_OF_SORTMEMORY || code == LS_ER_TEMP_FILE_WRITE_FAILURE ||
            (quoted != 0 && ls_error_cause_of(quoted, "") == LS_CAUSE_LOCAL);
 }
 
 enum ls_error_cause ls_error_cause_of(unsigned code, const char *message)
 {
-    if (is_file_refused(code, message)) {
+    if (is_file_refused(code, message) || is_table_unopened(code, message, strlen(message))) {
         return LS_CAUSE_LOCAL;
     }
     if (is_wrapper(code)) {
@@ -267,7 +274,8 @@ enum ls_error_cause ls_error_cause_of_report(const void *report, size_t size)
         for (int i = 0; i < CODE_DIGITS && at < end && *at >= '0' && *at <= '9'; i++) {
             code = 10 * code + (unsigned)(*at++ - '0');
         }
-        const enum ls_error_cause own = ls_error_cause_of(code, "");
+        const enum ls_error_cause own =
+            is_table_unopened(code, report, size) ? LS_CAUSE_LOCAL : ls_error_cause_of(code, "");
         cause = own > cause ? own : cause;
         has_code = true;
     }

@@ -22,7 +22,9 @@ static enum ls_error_cause cause_of(unsigned code, const char *message)
         code == LS_ER_GALERA_REPLICATION_NOT_SUPPORTED) {
         return LS_CAUSE_DAMAGE;
     }
-    return ls_refusal_is_of_existence(code) ? LS_CAUSE_DATA : ls_error_cause_of(code, message);
+    return ls_refusal_is_of_existence(code) && !ls_error_is_shortage(code, message)
+               ? LS_CAUSE_DATA
+               : ls_error_cause_of(code, message);
 }
 
 /* The first error is the statement's. Later ones may show that its rollback has failed too. Some

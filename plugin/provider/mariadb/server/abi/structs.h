@@ -160,7 +160,7 @@ struct ls_sql_service {
     void *(*connect_local)(void *client);
     const void *unused_connect;
     unsigned (*error_number)(void *client);
-    const void *unused_error;
+    const char *(*error_text)(void *client);
     int (*query)(void *client, const char *text, unsigned long len);
     const void *unused_counts[2];
     void *(*store_result)(void *client);

@@ -7,11 +7,11 @@
 #include <stdbool.h>
 #include <stddef.h>
 
-#define LS_RAISED_MESSAGE_SIZE 200
+#define LS_RAISED_MESSAGE_SIZE 512 /* the server has none that is longer */
 
 struct ls_raised_error {
     unsigned code;
-    char message[LS_RAISED_MESSAGE_SIZE]; /* its beginning */
+    char message[LS_RAISED_MESSAGE_SIZE];
 };
 
 /* Before the server gets the write-set. */

@@ -11,7 +11,7 @@ struct ls_error_watch {
     void *outer;
     void *connection; /* NULL: this server cannot be watched */
     unsigned error;
-    char text[160];   /* the beginning of its message */
+    char text[512];   /* its message; the server has none that is longer */
     unsigned refusal; /* the last error that was one of the session's (error_classes.h); 0: none */
     const atomic_bool *swallows; /* may be set after the begin: whether the server sees no error */
 };

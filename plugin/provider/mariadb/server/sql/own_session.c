@@ -6,11 +6,14 @@
 #include "plugin/provider/mariadb/server/abi/server.h"
 #include "plugin/provider/mariadb/server/abi/structs.h"
 #include "plugin/provider/mariadb/server/abi/symbols.h"
+#include "plugin/provider/mariadb/server/schema/absent_table.h"
 #include "plugin/server/constants.h"
 
 #include "wsrep/os/thread.h"
 
 #include <string.h>
+
+#define OPEN_ATTEMPTS 3
 
 /* Without autocommit the session would keep its locks. */
 static const char settings[] =
@@ -84,8 +87,7 @@ static bool execute(const struct ls_own_session *s, const char *text)
     return done;
 }
 
-unsigned ls_own_session_query(struct ls_own_session *s, const char *text, ls_own_row_fn *fn,
-                              void *ctx)
+static unsigned query_once(struct ls_own_session *s, const char *text, ls_own_row_fn *fn, void *ctx)
 {
     const struct ls_sql_service *sql = ls_symbols.sql;
     struct ls_own_row row;
@@ -108,6 +110,27 @@ unsigned ls_own_session_query(struct ls_own_session *s, const char *text, ls_own
         return LS_ER_QUERY_INTERRUPTED;
     }
     return error != 0 ? error : failed || (result == NULL && fn != NULL) ? LS_ER_UNKNOWN_ERROR : 0;
+}
+
+static bool has_missed_file(const struct ls_own_session *s, unsigned error)
+{
+    const char *message = error == LS_ER_NO_SUCH_TABLE ? ls_symbols.sql->error_text(s->client) : "";
+
+    return ls_absent_table_has_file(message, strlen(message));
+}
+
+/* A table that the server has missed may also have been created since. */
+unsigned ls_own_session_query(struct ls_own_session *s, const char *text, ls_own_row_fn *fn,
+                              void *ctx)
+{
+    for (int i = 0; i < OPEN_ATTEMPTS; i++) {
+        const unsigned error = query_once(s, text, fn, ctx);
+
+        if (!has_missed_file(s, error)) {
+            return error;
+        }
+    }
+    return LS_ER_CANT_OPEN_FILE;
 }
 
 static unsigned query_here(void *client, const char *text)
