@@ -24,7 +24,7 @@
  * empty name, the directory itself. */
 struct change {
     int watch;
-    bool closed;
+    bool closed; /* of the directory itself: a name was removed */
     char name[NAME_MAX + 1];
 };
 
@@ -97,7 +97,7 @@ static void note(void *ctx, int watch, enum ls_watch_event event, const char *na
         return;
     }
     if ((name_comes || event == LS_WATCH_REMOVED) && (!top || is_dir)) {
-        add(all, watch, "", false);
+        add(all, watch, "", event == LS_WATCH_REMOVED);
     }
     if (!top && u->skips(name)) {
         return;
@@ -121,6 +121,12 @@ void ls_unsynced_collect(struct ls_unsynced *u)
     ls_mutex_unlock(&u->pending_lock);
 }
 
+static bool is_in_scope(const struct change *c, enum ls_unsynced_scope scope)
+{
+    return scope == LS_UNSYNCED_WRITTEN ||
+           (c->closed && (c->name[0] != '\0' || scope == LS_UNSYNCED_REMOVED));
+}
+
 static void take(struct ls_unsynced *u, enum ls_unsynced_scope scope)
 {
     size_t kept = 0;
@@ -130,7 +136,7 @@ static void take(struct ls_unsynced *u, enum ls_unsynced_scope scope)
     u->taken.incomplete = u->pending.incomplete || u->blind;
     for (size_t i = 0; !u->taken.incomplete && i < u->pending.count; i++) {
         const struct change c = u->pending.list[i];
-        if (c.closed || scope != LS_UNSYNCED_CLOSED) {
+        if (is_in_scope(&c, scope)) {
             u->taken.list[u->taken.count++] = c;
         } else {
             u->pending.list[kept++] = c;
@@ -316,6 +322,12 @@ enum ls_rc ls_unsynced_sync(struct ls_unsynced *u, enum ls_unsynced_scope scope,
     enum ls_rc rc = u->failure.code;
     if (rc != LS_OK && err != NULL) {
         *err = u->failure;
+    }
+    if (rc == LS_E_NOFILES) { /* no sync has failed, so the next call makes up for it */
+        u->failure.code = LS_OK;
+        ls_mutex_lock(&u->pending_lock);
+        u->pending.incomplete = true;
+        ls_mutex_unlock(&u->pending_lock);
     }
     ls_mutex_unlock(&u->sync_lock);
     return rc;

@@ -12,6 +12,7 @@ struct ls_unsynced;
 
 enum ls_unsynced_scope {
     LS_UNSYNCED_CLOSED,  /* the written files that were then closed or renamed */
+    LS_UNSYNCED_REMOVED, /* those, and the directories that have lost a name */
     LS_UNSYNCED_WRITTEN, /* all written files, and the directories whose names have changed */
 };
 
@@ -22,7 +23,8 @@ void ls_unsynced_end(struct ls_unsynced *u);
 
 /* Empties the kernel's queue, whose overflow would leave a gap. It never waits for a disk. */
 void ls_unsynced_collect(struct ls_unsynced *u);
-/* After an error all later calls return it too, because the kernel may have dropped the pages. */
+/* After an error other than LS_E_NOFILES all later calls return it too, because the kernel may have
+ * dropped the pages. */
 enum ls_rc ls_unsynced_sync(struct ls_unsynced *u, enum ls_unsynced_scope scope,
                             struct ls_error *err);
 

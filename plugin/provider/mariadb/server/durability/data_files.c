@@ -52,12 +52,16 @@ enum ls_rc ls_data_files_sync(enum ls_unsynced_scope scope, struct ls_error *err
     return u != NULL ? ls_unsynced_sync(u, scope, err) : LS_OK;
 }
 
+/* A CREATE TABLE ... SELECT that fails removes its definition file, and then ends its entry in the
+ * DDL log. The server syncs only the latter. The next sync returns an error of these. */
 void ls_data_files_before_server_sync(void)
 {
     enum ls_command command = ls_session_command();
 
-    if (command == LS_COMMAND_CREATE_TABLE || command == LS_COMMAND_ALTER_TABLE ||
-        command == LS_COMMAND_MAINTAIN || command == LS_COMMAND_TRUNCATE) {
-        (void)ls_data_files_sync(LS_UNSYNCED_CLOSED, NULL); /* the next sync returns the error */
+    if (command == LS_COMMAND_CREATE_TABLE) {
+        (void)ls_data_files_sync(LS_UNSYNCED_REMOVED, NULL);
+    } else if (command == LS_COMMAND_ALTER_TABLE || command == LS_COMMAND_MAINTAIN ||
+               command == LS_COMMAND_TRUNCATE) {
+        (void)ls_data_files_sync(LS_UNSYNCED_CLOSED, NULL);
     }
 }
