@@ -345,12 +345,15 @@ static enum ls_rc write_file(struct ls_saved_state *s, const struct ls_grastate 
     if (rc != LS_OK && g->position.seqno < 0 && overwrite(s->path, text, (size_t)len) == LS_OK) {
         rc = LS_OK;
     }
+    const bool has_failed_before = s->write_failed;
     s->write_failed = rc != LS_OK;
     if (rc != LS_OK) {
         ls_error_wrap(err, rc, "Cannot save this node's position");
-        ls_error_log("%s. The next start may need an SST. Free disk space and check the "
-                     "permissions of the data directory",
-                     err->text);
+        if (!has_failed_before) {
+            ls_error_log("%s. The next start may need an SST. Free disk space and check the "
+                         "permissions of the data directory",
+                         err->text);
+        }
         return rc;
     }
     s->written = *g;
@@ -529,6 +532,14 @@ enum ls_rc ls_saved_state_set(struct ls_saved_state *s, const struct ls_grastate
         s->state.ddl = no_position;
         rc = write_current(s, false, err);
     }
+    ls_mutex_unlock(&s->lock);
+    return rc;
+}
+
+enum ls_rc ls_saved_state_write_again(struct ls_saved_state *s, struct ls_error *err)
+{
+    ls_mutex_lock(&s->lock);
+    const enum ls_rc rc = write_current(s, false, err);
     ls_mutex_unlock(&s->lock);
     return rc;
 }

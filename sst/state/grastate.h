@@ -108,6 +108,8 @@ void ls_saved_state_sync(struct ls_saved_state *s);
 
 /* This node has diverged: no position, and not safe to bootstrap, until its data are replaced. */
 enum ls_rc ls_saved_state_mark_corrupt(struct ls_saved_state *s, struct ls_error *err);
+/* Repeats the write of a change or a mark that has failed. */
+enum ls_rc ls_saved_state_write_again(struct ls_saved_state *s, struct ls_error *err);
 /* The data has been replaced: ls_saved_state_set() takes effect again. */
 void ls_saved_state_mark_replaced(struct ls_saved_state *s);
 

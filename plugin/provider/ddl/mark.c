@@ -6,6 +6,7 @@
 #include "plugin/provider/node/fatal.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/state.h"
+#include "plugin/provider/node/unrecorded.h"
 
 #include "wsrep/base/logger.h"
 
@@ -18,8 +19,11 @@ static bool sync_database(struct ls_provider *p)
     if (!atomic_load(&p->state.storage_up)) {
         return true; /* the joiner has synced its SST */
     }
-    enum ls_rc rc = ls_data_files_sync(LS_UNSYNCED_WRITTEN, &err);
-    rc = rc == LS_OK ? ls_innodb_sync(&p->innodb, &err) : rc;
+    enum ls_rc rc;
+    do {
+        rc = ls_data_files_sync(LS_UNSYNCED_WRITTEN, &err);
+        rc = rc == LS_OK ? ls_innodb_sync(&p->innodb, &err) : rc;
+    } while (ls_unrecorded_waits_for_files(rc, "the database's files", &err));
     if (rc != LS_OK) {
         atomic_store(&p->data.sync_failed, true);
         ls_error_wrap(&err, rc, "A DDL statement may not have reached this node's disk");
@@ -43,9 +47,9 @@ void ls_ddl_mark_begin(struct ls_provider *p, int64_t seqno, uint64_t fingerprin
     struct ls_gtid ddl = {p->cluster.group, seqno};
     ls_mutex_unlock(&p->lock);
     struct ls_error err = {0};
-    if (ls_saved_state_mark_ddl_files(p->data.saved, &ddl, fingerprint, &err) != LS_OK) {
-        ls_fatal_unrecorded("that a DDL statement begins", &err);
-    }
+    ls_unrecorded_await_state(p,
+                              ls_saved_state_mark_ddl_files(p->data.saved, &ddl, fingerprint, &err),
+                              "that a DDL statement begins", &err);
 }
 
 void ls_ddl_mark_end(struct ls_provider *p)
@@ -87,9 +91,8 @@ void ls_ddl_mark_doubt(struct ls_provider *p)
     struct ls_gtid none = {p->cluster.group, 0};
     ls_mutex_unlock(&p->lock);
     struct ls_error err = {0};
-    if (ls_saved_state_mark_ddl(p->data.saved, &none, &err) != LS_OK) {
-        ls_fatal_unrecorded("that this node's tables are in doubt", &err);
-    }
+    ls_unrecorded_await_state(p, ls_saved_state_mark_ddl(p->data.saved, &none, &err),
+                              "that this node's tables are in doubt", &err);
 }
 
 int64_t ls_ddl_mark_interrupted(struct ls_provider *p)

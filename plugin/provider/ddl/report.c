@@ -11,6 +11,7 @@
 #include "plugin/provider/node/fatal.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/replica.h"
+#include "plugin/provider/node/unrecorded.h"
 #include "plugin/server/constants.h"
 #include "plugin/sql/statement.h"
 
@@ -111,8 +112,8 @@ void ls_outcome_copied(struct ls_provider *p, const struct ls_uuid *donor)
                            atomic_load(&p->delivered_seqno), &p->cluster.config);
     }
     ls_mutex_unlock(&p->lock);
-    if (write_mismatches(p, &err) != LS_OK) {
-        ls_fatal_unrecorded("that this node may differ after DDL", &err);
+    while (ls_unrecorded_waits(write_mismatches(p, &err), "that this node may differ after DDL",
+                               &err)) {
     }
 }
 

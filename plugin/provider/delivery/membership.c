@@ -14,6 +14,7 @@
 #include "plugin/provider/node/outcome.h"
 #include "plugin/provider/node/replica.h"
 #include "plugin/provider/node/state.h"
+#include "plugin/provider/node/unrecorded.h"
 #include "plugin/provider/recv/context.h"
 #include "plugin/provider/recv/stream_views.h"
 #include "plugin/provider/transfer/requests.h"
@@ -26,6 +27,7 @@
 #include "wsrep/base/assert.h"
 #include "wsrep/base/logger.h"
 #include "wsrep/base/text.h"
+#include "wsrep/os/file.h"
 
 #include <stdlib.h>
 
@@ -70,15 +72,19 @@ static void end_streams(struct ls_provider *p, const struct ls_entry *e, const s
 /* Marks that stayed would hide this component's commits in the next outage. */
 static void clear_outage_marks(struct ls_provider *p)
 {
+    static const enum ls_recovery_mark marks[] = {LS_MARK_NO_QUORUM, LS_MARK_NO_ARBITRATOR,
+                                                  LS_MARK_WITH_ARBITRATOR, LS_MARK_ALONE,
+                                                  LS_MARK_TAKE_OVER};
     const char *dir = ls_saved_state_dir(p->data.saved);
     struct ls_error err = {0};
 
-    if (ls_recovery_mark_clear(dir, LS_MARK_NO_QUORUM, &err) != LS_OK ||
-        ls_recovery_mark_clear(dir, LS_MARK_NO_ARBITRATOR, &err) != LS_OK ||
-        ls_recovery_mark_clear(dir, LS_MARK_WITH_ARBITRATOR, &err) != LS_OK ||
-        ls_recovery_mark_clear(dir, LS_MARK_ALONE, &err) != LS_OK ||
-        ls_recovery_mark_clear(dir, LS_MARK_TAKE_OVER, &err) != LS_OK) {
-        ls_fatal_unrecorded("that this node has quorum", &err);
+    for (size_t i = 0; i < sizeof(marks) / sizeof(marks[0]); i++) {
+        enum ls_rc rc = ls_recovery_mark_clear(dir, marks[i], &err);
+
+        while (ls_unrecorded_waits(rc, "that this node has quorum", &err)) {
+            rc = ls_recovery_mark_clear(dir, marks[i], &err);
+            rc = rc == LS_OK ? ls_file_sync_dir(dir, &err) : rc; /* only that may have failed */
+        }
     }
 }
 

@@ -24,6 +24,7 @@
 #include "plugin/provider/node/source_start.h"
 #include "plugin/provider/node/state.h"
 #include "plugin/provider/node/storage.h"
+#include "plugin/provider/node/unrecorded.h"
 #include "plugin/provider/recv/context.h"
 #include "plugin/provider/recv/stream_views.h"
 #include "plugin/provider/transfer/context.h"
@@ -101,9 +102,8 @@ static void save_seqno(struct ls_provider *p, int64_t seqno)
     ls_saved_state_get(p->data.saved, &s);
     s.position.seqno = seqno;
     struct ls_error err = {0};
-    if (ls_saved_state_set(p->data.saved, &s, &err) != LS_OK) {
-        ls_fatal_unrecorded("that the database is in use", &err);
-    }
+    ls_unrecorded_await_state(p, ls_saved_state_set(p->data.saved, &s, &err),
+                              "that the database is in use", &err);
 }
 
 /* The server has not taken up this connection, so nothing of it is applied. */
@@ -188,9 +188,8 @@ static void save_view(struct ls_provider *p, const struct ls_config *c)
     };
     struct ls_error err = {0};
 
-    if (ls_saved_state_set(p->data.saved, &s, &err) != LS_OK) {
-        ls_fatal_unrecorded("whether this node is safe to bootstrap", &err);
-    }
+    ls_unrecorded_await_state(p, ls_saved_state_set(p->data.saved, &s, &err),
+                              "whether this node is safe to bootstrap", &err);
     if (ls_gvwstate_write(p->server.data_dir, c, &p->cluster.self, &err) != LS_OK) {
         ls_warn("Cannot write gvwstate.dat: %s. Only tools read it; check the disk", err.text);
     }
@@ -206,9 +205,8 @@ void ls_views_roles(struct ls_provider *p, const struct ls_item *item)
     }
     ls_saved_state_get(p->data.saved, &s);
     s.safe_to_bootstrap = item->mine;
-    if (ls_saved_state_set(p->data.saved, &s, &err) != LS_OK) {
-        ls_fatal_unrecorded("whether this node is safe to bootstrap", &err);
-    }
+    ls_unrecorded_await_state(p, ls_saved_state_set(p->data.saved, &s, &err),
+                              "whether this node is safe to bootstrap", &err);
 }
 
 /* connected_cb: the first time after connect, and when the cluster state UUID has changed (trap

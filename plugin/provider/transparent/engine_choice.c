@@ -2,8 +2,8 @@
 #include "plugin/provider/transparent/engine_choice.h"
 
 #include "plugin/provider/mariadb/server/transparent/transparent.h"
-#include "plugin/provider/node/fatal.h"
 #include "plugin/provider/node/node.h"
+#include "plugin/provider/node/unrecorded.h"
 
 #include "sst/state/recovery_marks.h"
 #include "wsrep/base/logger.h"
@@ -61,9 +61,9 @@ static void keep(struct ls_provider *p, enum ls_engine_policy now)
     ls_mutex_lock(&p->lock);
     const struct ls_gtid mark = {p->cluster.group, now};
     ls_mutex_unlock(&p->lock);
-    if (ls_recovery_mark_set(ls_saved_state_dir(p->data.saved), LS_MARK_OTHER_ENGINES, &mark,
-                             &err) != LS_OK) {
-        ls_fatal_unrecorded("the value of " LS_OTHER_ENGINES_OPTION, &err);
+    while (ls_unrecorded_waits(
+        ls_recovery_mark_set(ls_saved_state_dir(p->data.saved), LS_MARK_OTHER_ENGINES, &mark, &err),
+        "the value of " LS_OTHER_ENGINES_OPTION, &err)) {
     }
 }
 

@@ -6,8 +6,8 @@
 #include "plugin/provider/mariadb/server/transparent/id_step.h"
 #include "plugin/provider/mariadb/server/transparent/transparent.h"
 #include "plugin/provider/node/abilities.h"
-#include "plugin/provider/node/fatal.h"
 #include "plugin/provider/node/node.h"
+#include "plugin/provider/node/unrecorded.h"
 #include "plugin/provider/recv/context.h"
 #include "plugin/provider/transparent/engine_choice.h"
 #include "plugin/provider/transparent/facts.h"
@@ -40,8 +40,9 @@ static void keep(struct ls_provider *p, const struct ls_gtid *now, bool is_asked
     const bool is_kept = rc == LS_E_NOTFOUND ? now->seqno == 0 && !is_asked
                                              : rc == LS_OK && last.seqno == now->seqno;
 
-    if (!is_kept && ls_recovery_mark_set(dir, LS_MARK_TRANSPARENT, now, &err) != LS_OK) {
-        ls_fatal_unrecorded("the value of cluster.transparent", &err);
+    while (!is_kept &&
+           ls_unrecorded_waits(ls_recovery_mark_set(dir, LS_MARK_TRANSPARENT, now, &err),
+                               "the value of cluster.transparent", &err)) {
     }
 }
 

@@ -376,7 +376,7 @@ enum ls_rc ls_innodb_sync(const struct ls_innodb *innodb, struct ls_error *err)
         }
         ls_cond_broadcast(&changed);
     }
-    enum ls_rc rc = failed < needed ? LS_OK : ls_error_set(err, LS_E_IO, "%s", failure.text);
+    enum ls_rc rc = failed < needed ? LS_OK : ls_error_set(err, failure.code, "%s", failure.text);
     ls_mutex_unlock(&lock);
     return rc;
 }
