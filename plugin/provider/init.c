@@ -2,6 +2,7 @@
 #include "plugin/provider/init.h"
 
 #include "certification/keys/key_shape.h"
+#include "plugin/provider/apply/cache_space.h"
 #include "plugin/provider/apply/context.h"
 #include "plugin/provider/apply/discarded.h"
 #include "plugin/provider/client/commit.h"
@@ -209,6 +210,7 @@ static void find_server(struct ls_provider *p, const struct ls_provider_settings
     ls_innodb_find(&p->innodb);
     ls_session_find();
     ls_exempt_find();
+    ls_cache_space_find();
     ls_id_step_find();
     ls_hooks_install(LS_HOOKS_AT_INIT);
 }

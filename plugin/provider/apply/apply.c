@@ -3,6 +3,7 @@
 #include "plugin/provider/apply/apply.h"
 
 #include "plugin/binlog/ctas.h"
+#include "plugin/provider/apply/cache_space.h"
 #include "plugin/provider/apply/context.h"
 #include "plugin/provider/apply/durability.h"
 #include "plugin/provider/apply/other_engines.h"
@@ -147,6 +148,7 @@ bool ls_apply_present(struct ls_provider *p, void *recv_ctx, const wsrep_ws_hand
     if ((flags & LS_WS_ISOLATION) == 0) {
         events.len = ls_session_applicable_size(events.ptr, events.len);
         ls_exempt_rows();
+        ls_applier_limits_lift_table_size(&events);
         unlimited = ls_ws_is_fragment(flags) ? ls_applier_limits_lift_in_fragment(&events) : NULL;
         shortened = ls_long_annotations_cut(&events);
     }
@@ -180,6 +182,7 @@ bool ls_apply_replay(struct ls_provider *p, void *trx_ctx, const wsrep_ws_handle
         events.len = ls_session_applicable_size(events.ptr, events.len);
         void *shortened = ls_long_annotations_cut(&events);
         ls_exempt_rows();
+        ls_applier_limits_lift_table_size(&events);
         ls_retry_begin(&retry);
         ok = p->server.apply(trx_ctx, handle, flags, &events, meta, &exit_loop) == WSREP_CB_SUCCESS;
         ls_session_release_text(events.ptr, events.len);
@@ -300,7 +303,7 @@ static void prepare_rows(struct ls_provider *p, void *recv_ctx, struct ls_remote
 {
     r->after_crash = ls_reapply_covers(p, r->seqno);
     r->repeats_rows = ls_other_engines_may_repeat(p, r, flags);
-    if (r->repeats_rows) {
+    if (!ls_cache_space_claim(r->rows.len) || r->repeats_rows) {
         ls_apply_wait(p, recv_ctx, r->seqno - 1, -1);
     }
     if (r->after_crash) {
@@ -350,7 +353,8 @@ static bool call_server(struct ls_provider *p, void *recv_ctx, const struct ls_i
         }
     }
     r->rows = (struct ls_piece){data.ptr, data.len};
-    if ((flags & (LS_WS_ISOLATION | LS_WS_ROLLBACK)) == 0) {
+    const bool has_rows = (flags & (LS_WS_ISOLATION | LS_WS_ROLLBACK)) == 0;
+    if (has_rows) {
         keep_source_position(p, recv_ctx, item->seqno, &view);
         prepare_rows(p, recv_ctx, r, flags);
     }
@@ -384,6 +388,7 @@ static bool call_server(struct ls_provider *p, void *recv_ctx, const struct ls_i
                                          exit_loop};
     bool ok = present_or_build(p, &call, r);
     ls_node_binlog_apply_end();
+    ls_cache_space_release(has_rows ? r->rows.len : 0);
     if (isolated) {
         ls_remote_toi_end(p, &r->toi, r->voted);
     }

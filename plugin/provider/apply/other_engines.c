@@ -14,6 +14,7 @@
 
 #include "plugin/binlog/ctas.h"
 #include "plugin/binlog/delete_first.h"
+#include "plugin/binlog/events.h"
 #include "plugin/binlog/row_heads.h"
 #include "wsrep/base/logger.h"
 #include "wsrep/os/spill.h"
@@ -191,20 +192,25 @@ static void note_doubt(void *list, const struct ls_row_event *e)
     }
 }
 
-static void note_keyless(void *found, const struct ls_row_event *e)
+/* A second DELETE can remove a row that the first attempt has moved to its key. */
+static void note_lasting(void *found, const struct ls_row_event *e)
 {
-    char list[LS_TABLE_LIST_SIZE] = "";
+    struct ls_frm frm;
 
-    note_doubt(list, e);
-    *(bool *)found |= list[0] != '\0';
+    *(bool *)found |= is_outside_innodb(NULL, e) &&
+                      (!e->inserts || !ls_frm_read_named(e->schema, e->table, 0, &frm) ||
+                       (frm.traits & LS_TRAIT_PRIMARY_KEY) == 0);
 }
 
+/* The origin admits DML as text only on InnoDB tables (mariadb/server/checks/logged_statements.h).
+ */
 bool ls_other_engines_can_overwrite(struct ls_piece events)
 {
-    bool has_keyless = false;
+    bool has_lasting = false;
 
+    (void)ls_table_writes_each(events, note_lasting, &has_lasting);
     return ls_ctas_is_in(events.data, events.len) ||
-           (ls_table_writes_each(events, note_keyless, &has_keyless) && !has_keyless);
+           (!has_lasting && ls_events_are_whole(events.data, events.len));
 }
 
 static void read_mode(void *is_strict, const struct ls_own_row *row)

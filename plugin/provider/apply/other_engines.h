@@ -34,7 +34,8 @@ bool ls_other_engines_beside_innodb(struct ls_piece events);
 /* Whether this node may have such rows of r->rows, from a snapshot or from its last process. */
 bool ls_other_engines_may_repeat(struct ls_provider *p, const struct ls_remote *r, uint32_t flags);
 
-/* Whether each row outside InnoDB has a primary key, so that writing it again cannot double it. */
+/* Whether each row outside InnoDB is an insert with a primary key, so that a second attempt writes
+ * over all that the first has left. */
 bool ls_other_engines_can_overwrite(struct ls_piece events);
 
 struct ls_other_engines {

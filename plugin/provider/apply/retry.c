@@ -3,10 +3,12 @@
 #include "plugin/provider/apply/retry.h"
 
 #include "plugin/binlog/ctas.h"
+#include "plugin/provider/apply/cache_space.h"
 #include "plugin/provider/apply/context.h"
 #include "plugin/provider/apply/leftover_table.h"
 #include "plugin/provider/apply/other_engines.h"
 #include "plugin/provider/ddl/applier.h"
+#include "plugin/provider/ddl/mark.h"
 #include "plugin/provider/mariadb/hooks/stored_position.h"
 #include "plugin/provider/mariadb/server/abi/server.h"
 #include "plugin/provider/mariadb/server/applier/apply_failure.h"
@@ -100,6 +102,9 @@ static bool withholds(struct ls_retry *r)
                         r->statement != NULL || ls_error_is_shortage(code, message)
                             ? message
                             : "see the error log");
+    if (ls_error_is_of_system(code, message)) {
+        ls_cache_space_begin_wait(r->provider, r->seqno);
+    }
     r->is_withheld = ls_votes_settle_early(r->provider, &r->failure);
     return r->is_withheld;
 }
@@ -228,6 +233,20 @@ static void report_failure(const struct ls_retry *r)
     }
 }
 
+/* The server aborts if commits wait. A statement that can be repeated must not look
+ * interrupted then. */
+static void stop_applying(struct ls_provider *p, const struct ls_retry *r)
+{
+    ls_cache_space_end_wait(r->seqno);
+    if (r->statement != NULL && r->statement->run.marked) {
+        r->statement->run.marked = false;
+        ls_ddl_mark_end(p);
+        ls_saved_state_sync(p->data.saved);
+    }
+    atomic_store(&p->apply->unapplied, r->seqno);
+    ls_fatal_halt_unapplied(p, r->seqno, r->is_replay);
+}
+
 bool ls_retry_end(struct ls_provider *p, struct ls_retry *r)
 {
     current = NULL;
@@ -236,6 +255,7 @@ bool ls_retry_end(struct ls_provider *p, struct ls_retry *r)
         ls_stored_position_discard(false);
     }
     if (!r->has_failed) {
+        ls_cache_space_end_wait(r->seqno);
         if (r->failures > 0 && !atomic_load(&p->state.inconsistent)) {
             ls_info("Seqno %lld no longer stalls this node, after %u failed attempts",
                     (long long)r->seqno, r->failures);
@@ -249,13 +269,17 @@ bool ls_retry_end(struct ls_provider *p, struct ls_retry *r)
     ls_server_wait_begin();
     const bool goes_on = pause_after(p, r->failures++);
     ls_server_wait_end();
-    if (goes_on) {
-        (void)ls_server_forget_kill();
-    } else {
-        atomic_store(&p->apply->unapplied, r->seqno);
-        ls_fatal_halt_unapplied(p, r->seqno, r->is_replay);
+    if (!goes_on) {
+        stop_applying(p, r);
+        return false;
     }
-    return goes_on;
+    /* The node may have been unable to read its tables' definitions until now. */
+    if (r->statement == NULL && trace_of(r) == LS_TRACE_LEFT) {
+        ls_fatal_diverge(p, "a write-set has failed, and may have changed rows outside InnoDB");
+        return false;
+    }
+    (void)ls_server_forget_kill();
+    return true;
 }
 
 enum ls_failure_step ls_retry_settle(struct ls_provider *p, struct ls_failure f)

@@ -3,6 +3,7 @@
 #include "plugin/provider/client/commit.h"
 
 #include "plugin/provider/apply/apply.h"
+#include "plugin/provider/apply/cache_space.h"
 #include "plugin/provider/apply/durability.h"
 #include "plugin/provider/apply/progress.h"
 #include "plugin/provider/apply/reapply.h"
@@ -399,6 +400,21 @@ static bool wait_with_locks(struct ls_provider *p, struct ls_trx *trx)
     return true;
 }
 
+/* Like is_bf_aborted(), but first aborts a commit whose cache file an earlier write-set may need.
+ */
+static bool gives_way(void *arg)
+{
+    struct ls_trx *trx = arg;
+
+    ls_mutex_lock(&trx->lock);
+    if (trx->state == LS_TRX_CERTIFIED && !trx->streaming && trx->builder != NULL &&
+        ls_cache_space_is_wanted_from(trx->seqno, ls_ws_ordered_data(trx->builder).len)) {
+        ls_trx_abort(trx, 0);
+    }
+    ls_mutex_unlock(&trx->lock);
+    return is_bf_aborted(trx);
+}
+
 static wsrep_status_t enter_local(struct ls_provider *p, struct ls_trx *trx)
 {
     wsrep_status_t rc = WSREP_OK;
@@ -408,7 +424,7 @@ static wsrep_status_t enter_local(struct ls_provider *p, struct ls_trx *trx)
     if (!its_turn && ls_server_holds_table_locks()) {
         its_turn = wait_with_locks(p, trx);
     } else {
-        ls_monitor_wait(&p->commit_order, trx->seqno - 1, -1, is_bf_aborted, trx);
+        ls_monitor_wait(&p->commit_order, trx->seqno - 1, -1, gives_way, trx);
         its_turn = true;
     }
     ls_server_wait_end();

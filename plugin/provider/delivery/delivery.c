@@ -2,6 +2,7 @@
  * for the appliers. It never waits for an applier; only the gate stops it. */
 #include "plugin/provider/delivery/delivery.h"
 
+#include "plugin/provider/apply/cache_space.h"
 #include "plugin/provider/apply/context.h"
 #include "plugin/provider/apply/discarded.h"
 #include "plugin/provider/apply/progress.h"
@@ -221,6 +222,7 @@ static struct certified read_writeset(struct ls_provider *p, const struct ls_str
         return ws;
     }
     ws.header = view.header;
+    ls_cache_space_note_delivered(e->size);
     if (ws.header.last_seen > atomic_load_explicit(&p->apply->seen_upto, memory_order_relaxed)) {
         atomic_store_explicit(&p->apply->seen_upto, ws.header.last_seen, memory_order_relaxed);
     }
