@@ -21,8 +21,8 @@
 #define A_DAY 86400
 #define GIB (1UL << 30) /* the most that max_allowed_packet takes */
 #define TIB (1UL << 40)
-#define SORT_BUFFER (2UL << 20) /* the default, which holds the widest keys */
-#define SET_SIZE 215            /* with the event's head, at most LS_EVENT_MADE_MAX */
+#define SORT_SIZE (2UL << 20) /* the default, which holds the widest keys */
+#define SET_SIZE 215          /* with the event's head, at most LS_EVENT_MADE_MAX */
 
 /* The variables of a session that can refuse a statement, and do nothing else. All are as wide as a
  * long. Those that shape a result are in session/shared_limits.c, and a query event has sql_mode
@@ -95,8 +95,8 @@ static void lift_variables(void *connection)
     if (safe_updates != NULL) {
         *place_in(connection, safe_updates) &= ~(unsigned long)LS_OPTION_SAFE_UPDATES;
     }
-    if (sort_buffer != NULL && *place_in(connection, sort_buffer) < SORT_BUFFER) {
-        *place_in(connection, sort_buffer) = SORT_BUFFER;
+    if (sort_buffer != NULL && *place_in(connection, sort_buffer) < SORT_SIZE) {
+        *place_in(connection, sort_buffer) = SORT_SIZE;
     }
     if (standard_cte != NULL) {
         *(char *)place_in(connection, standard_cte) = 0;
