@@ -149,8 +149,18 @@ def no_descriptors(s: Script) -> Iterator[Step]:
     yield from s.during(f"starve {s.victims()}", s.work(table))
 
 
+def no_space(s: Script) -> Iterator[Step]:
+    """The write is larger than the cache that the server has in memory."""
+    table, tag = s.table(ROWS), next(s.numbers)
+    change = f"UPDATE {table} SET tag = {tag}, t = REPEAT('y', 250)"
+    yield s.fault(f"fill {s.victims()}")
+    yield s.sql(change, wait=False, effects=[[table, 1, tag]])
+    yield s.sql(change.replace(table, s.table(ROWS)), s.rng.randrange(NODES), wait=False)
+    yield s.fault("free")
+
+
 def session_limits(s: Script) -> Iterator[Step]:
-    """The statement needs the limit that its session has raised."""
+    """The statement needs a higher limit than the nodes have, which its session has usually raised."""
     table, new = s.table(ROWS), f"x{next(s.numbers)}"
     heap, as_text = "max_heap_table_size = 1 << 24", "binlog_format = STATEMENT"
     concat = f"SELECT LENGTH(GROUP_CONCAT(REPEAT('x', 50))) FROM {table}"
@@ -165,6 +175,8 @@ def session_limits(s: Script) -> Iterator[Step]:
         ([as_text], f"UPDATE {table} SET tag = {tag}", [[table, 1, tag]]),
         ([as_text, setting], f"INSERT INTO {BESIDE} (n, tag, v) SELECT {tag}, {tag}, ({query})", [[BESIDE, tag, tag]]),
         ([setting], f"CREATE TABLE {new} (n INT PRIMARY KEY) SELECT ({query}) AS n", [["", new, True]])])
+    if s.rng.random() < 0.25:
+        settings = [each for each in settings if each == as_text] + ["max_join_size = DEFAULT"]
     yield s.sql(f"SET {', '.join(settings)}")
     yield s.sql(text, effects=effects)
     yield s.sql("SET " + ", ".join(f"{each.split()[0]} = DEFAULT" for each in settings))
@@ -184,7 +196,7 @@ def same_constraint(s: Script) -> Iterator[Step]:
 
 AREAS: dict[str, Callable[[Script], Iterator[Step]]] = {episode.__name__: episode for episode in (
     failing_statements, failing_event, flushes, unwritable_log, log_tables, unwritable_directory, no_descriptors,
-    session_limits, same_constraint)}
+    no_space, session_limits, same_constraint)}
 WEIGHTS = {"failing_statements": 3, "unwritable_directory": 3, "no_descriptors": 3, "session_limits": 3}
 
 
@@ -195,7 +207,8 @@ def generate(seed: int, steps: int, add: list[str], without: list[str], with_con
     rng = random.Random(f"setbacks {seed}")
     areas = sorted((AREAS.keys() & add or set(AREAS)) - set(without))
     is_transparent = (rng.random() < 0.4 or "transparent" in add) and "transparent" not in without
-    conditions = Conditions(flush=0, appliers=rng.choice([1, 4, 4]), drawn=["transparent"] * is_transparent,
+    conditions = Conditions(flush=0, appliers=rng.choice([1, 4, 4]),
+                            drawn=["shortage", *["transparent"] * is_transparent],
                             limits=[f"{node}:{line}" for node in range(1, NODES + 1) for line in LOW_LIMITS])
     places = [{"node": i % NODES, "user": None} for i in range(2 * NODES)]
     case = Case(seed, areas, seed // BINLOG_RUN % 2 == 1,
