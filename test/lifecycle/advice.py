@@ -12,8 +12,9 @@ import time
 import pymysql
 
 from . import repairs
+from .base import CLIENT_BOUND
 from .excuses import Excuse
-from .host import NODE_FILE, Host
+from .host import MISTAKE_FILE, NODE_FILE, Host
 from .world import World
 
 RULES = []
@@ -50,6 +51,54 @@ def insist(world, host, line, result=None):
             break
         result = world.ctl(host, line)
     return result
+
+
+# ---- a wrong start ----
+# The operator knows which node that was, and so which of two histories is to stay.
+
+@rule(r"([Nn]ot bootstrapping|not be safe to bootstrap).*"
+      r"(without --wsrep-new-cluster|[Ss]tart [\w ]+ normally|join that cluster if it is running)")
+@rule(r"To start normally, list the cluster's nodes there")
+def start_normally(world: World, host: Host, match: re.Match) -> bool:
+    """An empty list stays until a message names it."""
+    file = host.path(MISTAKE_FILE)
+    if host not in world.mistaken or host.runs():
+        return False
+    if file.exists() and "gcomm://" in file.read_text() and "wsrep_cluster_address" not in match.string:
+        return False
+    file.unlink(missing_ok=True)
+    return start(world, host, None)
+
+
+@rule(r"Stop all nodes of one (side|component).* move their data directories aside")
+def rebuild_wrong_side(world: World, _host: Host, _: re.Match) -> bool:
+    return any(rebuild_node(world, host) for host in world.mistaken if host.serves())
+
+
+@rule(r"stop this node, remove grastate.dat here and start it again")
+def give_up_position(world: World, host: Host, _: re.Match) -> bool:
+    if host not in world.mistaken:
+        return False
+    world.stop(host)
+    world.give_up_own_history(host)
+    host.path(f"{host.datadir}/grastate.dat").unlink(missing_ok=True)
+    return start(world, host, None)
+
+
+@rule(r"To keep them, stop that cluster and bootstrap this node")
+def keep_commits(world: World, host: Host, _: re.Match) -> bool:
+    """If the bootstrap is not safe, its refusal says to start all nodes normally."""
+    if not world.mistaken or host in world.mistaken:
+        return False
+    for wrong in world.mistaken:
+        world.stop(wrong)
+    world.say(f"{host.name}: bootstrap")
+    host.start(bootstraps=True)
+    host.await_service(CLIENT_BOUND)
+    for other in set(world.members) - set(world.mistaken):
+        start(world, other, None)
+    host.await_service(CLIENT_BOUND)
+    return True
 
 
 # ---- machines that are gone ----
@@ -152,10 +201,13 @@ def put_settings_back(host, text):
 
 @rule(r"add (log\.discard=\S+) to wsrep_provider_options")
 def discard(world, host, match):
-    """This excuses no write: the ledger accepts only the losses that a plan has named."""
+    """This excuses only the writes of a wrong start. For all others, a plan must have named the loss."""
+    if world.mistaken and host not in world.mistaken:
+        return False
     file = host.path(NODE_FILE)
     before = file.read_text()
     world.stop(host)
+    world.give_up_own_history(host)
     file.write_text(with_option(before, match[1]))
     world.say(f"{host.name}: start with {match[1]}")
     host.shell("systemctl start mariadb")
@@ -165,8 +217,12 @@ def discard(world, host, match):
 
 @rule(r"Rebuild (db\d)[^:]*: stop the server, move its data directory aside")
 def rebuild(world, _, match):
-    host = world.member(match[1])
+    return rebuild_node(world, world.member(match[1]))
+
+
+def rebuild_node(world: World, host: Host) -> bool:
     world.stop(host)
+    world.give_up_own_history(host)
     host.move_data_aside()
     return start(world, host, None)
 
@@ -193,13 +249,6 @@ def restart(world, host, _):
 def repair(world, host, match):
     result = repairs.repair(world, host, match[1])
     return result.ok or "Rebuild" in result.text and follow(world, host, result.text[result.text.index("Rebuild"):])
-
-
-@rule(r"Compare them with 'lockstepctl verify'. Once they are equal, run (SET GLOBAL \S+')")
-def dismiss_by_sql(world, host, match):
-    """Releases up to 0.4.0 give this advice."""
-    with contextlib.suppress(pymysql.Error):
-        return world.ctl(host, "verify").ok and not host.sql(match[1])
 
 
 @rule(r"Compare them with 'lockstepctl verify'. Once they are equal, run 'lockstepctl (set [^']+)'")

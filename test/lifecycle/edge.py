@@ -1,21 +1,18 @@
 """The host in front of the cluster: HAProxy as lockstepctl configures it, and the S3 store of the cluster tests."""
 import csv
-import re
 import signal
 import socket
-import subprocess
 import time
 from typing import Optional
 
 from sqlgen.node import Node
 
-from .base import ROOT, LabError
+from .base import LabError
 from .host import Host
 from .lab import HOSTS
 
 PASSWORD = "app-Secret.4"
 STORE_PORT = 9000
-FORMER_EXAMPLE = "271ca7f7:scripts/examples/haproxy-writer-follows.cfg"  # for a build without `lockstepctl haproxy`
 
 
 class Edge(Host):
@@ -29,15 +26,9 @@ class Edge(Host):
     def configure(self, hosts: list[Host]) -> None:
         """Lists all these hosts, whether they are members or not."""
         printed = self.shell("lockstepctl haproxy " + " ".join(f"{host.name}={host.address}" for host in hosts))
-        if "Unknown command" in printed.err:
-            example = subprocess.check_output(["git", "-C", ROOT, "show", FORMER_EXAMPLE], text=True)
-            servers = "".join(f"    server {host.name} {host.address}:3306\n" for host in hosts)
-            text = re.sub(r"( +server db.*\n)+", servers, example)
-        elif printed.ok:
-            text = printed.out
-        else:
+        if not printed.ok:
             raise LabError(f"lockstepctl haproxy fails: {printed.text}")
-        text = text.replace("bind :3306", "bind /run/writer.sock").replace("bind :3307", "bind /run/readers.sock")
+        text = printed.out.replace("bind :3306", "bind /run/writer.sock").replace("bind :3307", "bind /run/readers.sock")
         text = text.replace("\nglobal\n", "\nglobal\n    stats socket /run/stats.sock\n")
         text += f"listen store\n    bind :{STORE_PORT}\n    server store 127.0.0.1:9001 no-check\n"
         self.path("/run/haproxy.cfg").write_text(text)

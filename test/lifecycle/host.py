@@ -9,6 +9,7 @@ import struct
 import subprocess
 from pathlib import Path
 
+import pymysql
 from sqlgen.node import Node, query
 
 from .base import CLIENT_BOUND, COMMAND_BOUND, LOG_DISK, LabError, wait_until
@@ -19,6 +20,7 @@ OPTIONS = "/etc/mysql/mariadb.conf.d"
 NODE_FILE = f"{OPTIONS}/62-lockstep-node.cnf"
 BACKUP_FILE = f"{OPTIONS}/63-lockstep-backup.cnf"
 DATADIR_FILE = f"{OPTIONS}/56-datadir.cnf"
+MISTAKE_FILE = f"{OPTIONS}/70-bootstrap.cnf"  # a setting that should have been removed after a bootstrap
 PACKAGE = {"lockstepctl": "/usr/bin/lockstepctl", "lockstep-arbitrator": "/usr/bin/garbd",
            "liblockstep.so": "/usr/lib/lockstep/liblockstep.so",
            "lockstep_status.so": "/usr/lib/mysql/plugin/lockstep_status.so"}
@@ -126,8 +128,26 @@ class Host:
     def runs(self):
         return self.is_up and self.shell(f"systemctl is-active {self.unit}").ok
 
-    def start(self):
-        self.must(f"systemctl start {self.unit} --no-block")
+    def start(self, bootstraps: bool = False) -> None:
+        line, flag = f"systemctl start {self.unit} --no-block", "/run/mariadb-wsrep-new-cluster"
+        self.must(f"touch {flag} && {line}; rm {flag}" if bootstraps else line)
+
+    def kill(self) -> None:
+        self.send(signal.SIGKILL, "mariadbd|garbd")
+        wait_until(CLIENT_BOUND, lambda: not self.runs())
+
+    def serves(self) -> bool:
+        with contextlib.suppress(pymysql.Error), self.node.connect(5, connect_timeout=2) as connection:
+            return query(connection, "SHOW STATUS LIKE 'wsrep_local_state_comment'")[0][1] == "Synced"
+        return False
+
+    def await_service(self, seconds: float) -> bool:
+        """Whether the server becomes Synced in that time, and does not exit."""
+        wait_until(seconds, lambda: self.serves() or not self.runs(), 0.5)
+        return self.serves()
+
+    def await_port(self) -> None:
+        wait_until(CLIENT_BOUND, lambda: self.shell("ss -Hltn 'sport = 4567'").out or not self.runs(), 0.5)
 
     def jobs(self, verb):
         for unit, file in (("lockstep-scrub", NODE_FILE), ("lockstep-archive", BACKUP_FILE)):
@@ -182,6 +202,14 @@ class Host:
         self.lab.call(f"lab_off {self.number}")
         if not wait_until(60, lambda: not any(self.lab.call(f"REPLY=$(losetup -j {disk})") for disk in self.disks)):
             raise LabError(f"a disk of {self.name} stays in use")
+
+    def snapshot(self, folder: Path) -> None:
+        """Copies the disks of the running machine there."""
+        with contextlib.ExitStack() as frozen:
+            for place in self.disks.values():
+                self.must(f"fsfreeze --freeze {place}")
+                frozen.callback(self.must, f"fsfreeze --unfreeze {place}")
+            self.lab.call(f"mkdir -p {folder} && cp --sparse=always {self.folder}/*.img {folder}")
 
     def replace(self, images, etc=None):
         """Boots with a copy of the disks in that folder and of that /etc, or with the package's /etc."""

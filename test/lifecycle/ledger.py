@@ -55,13 +55,16 @@ class Ledger:
     def missing(self, found: set[int]) -> list[Write]:
         return [write for write in self.writes if write.exists and write.key not in found]
 
-    def check(self, where, rows, columns, bookings, until=math.inf):
+    def check_lost(self, where: str, found: set[int], until: float) -> None:
         """A database must have the writes that were acknowledged until that time."""
-        found = rows | columns
         lost = [write for write in self.missing(found)
                 if (write.acknowledged <= until or write.seqno == 0) and not any(loss(write) for loss in self.losses)]
         if lost:
             raise Finding("lost", f"{where} lacks {len(lost)} acknowledged writes, from {lost[0]} to {lost[-1]}")
+
+    def check(self, where, rows, columns, bookings, until=math.inf):
+        found = rows | columns
+        self.check_lost(where, found, until)
         if extra := found - {write.key for write in self.writes if write.exists is not False}:
             raise Finding("phantom", f"{where} has {len(extra)} writes of another history: {sorted(extra)[:10]}")
         if wrong := {key: bookings[key] for key in rows | set(bookings) if bookings[key] != 1}:

@@ -6,6 +6,7 @@ import signal
 import time
 
 import pymysql
+from pymysql.constants import ER
 from sqlgen.node import Node, query
 from sqlgen.snapshot import Snapshot
 
@@ -13,7 +14,7 @@ from . import ledger, recovery, stock
 from .base import CLIENT_BOUND, COMMAND_BOUND, SCRUB_BOUND, Finding, wait_until
 from .excuses import Excuse
 from .host import Host
-from .world import World
+from .world import World, names
 
 
 @contextlib.contextmanager
@@ -144,10 +145,10 @@ def backup_names(host: Host) -> list[str]:
 
 
 def check_retention(world: World, host: Host) -> None:
-    if world.kept_backup and world.kept_backup not in (names := backup_names(host)):
-        if not names or not world.excuses.cover(world.kept_backup, Excuse.PRUNE):
-            raise Finding("lost", f"backup {world.kept_backup} is gone within the retention; these are left: {names}")
-        world.kept_backup = names[0]
+    if world.kept_backup and world.kept_backup not in (left := backup_names(host)):
+        if not left or not world.excuses.cover(world.kept_backup, Excuse.PRUNE):
+            raise Finding("lost", f"backup {world.kept_backup} is gone within the retention; these are left: {left}")
+        world.kept_backup = left[0]
     world.excuses.close(Excuse.PRUNE)
 
 
@@ -167,6 +168,24 @@ def check_writes(world):
             world.ledger.settle(rows | columns)
             tables = [table for table in stock.TABLES if table not in world.damaged]
             world.stock.settle(world.stock.check(host.name, sql, tables))
+
+
+def check_kept(world: World, host: Host, until: float) -> None:
+    """While a fault lasts, a node that serves has every write that was acknowledged until that time (rule 10)."""
+    try:
+        with host.node.connect(CLIENT_BOUND, init_command="SET wsrep_sync_wait = 15") as connection:
+            rows, columns, _ = ledger.read(functools.partial(query, connection))
+    except pymysql.Error as error:
+        if error.args[0] not in (ER.BAD_DB_ERROR, ER.NO_SUCH_TABLE):
+            return  # it no longer serves
+        rows = columns = set()
+    world.ledger.check_lost(host.name, rows | columns, until)
+
+
+def await_commit(world: World, hosts: list[Host], when: str) -> None:
+    """These nodes include a quorum (rule 11)."""
+    if not wait_until(CLIENT_BOUND, lambda: any(host.serves() and world.clients.write(host.node) for host in hosts)):
+        raise Finding("quorum", f"while {when}, {names(hosts)} take no write for {CLIENT_BOUND} s")
 
 
 def settle(world):

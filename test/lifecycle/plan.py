@@ -10,8 +10,7 @@ INGREDIENTS = ("binlog", "encryption", "log_key", "compression", "time_zone", "e
 MACHINE_INGREDIENTS = ("password", "mariabackup", "slow_syncs")
 # Provider options. Without a value, the option is not set.
 PROVIDER_OPTIONS = {"cluster.managed": ["", "", "yes", "no"], "cluster.guarantees": ["", "", "", "full", "galera"],
-                    "commit.early": ["", "yes", "no"], "commit.tag_xids": ["", "", "yes", "no"],
-                    "gcache.dir": ["", "", "", LOG_DISK]}
+                    "commit.early": ["", "yes", "no"], "gcache.dir": ["", "", "", LOG_DISK]}
 SETTINGS = {"seed": 0, "voters": 3, "arbitrators": 0, "replicas": 0, "standbys": 0, "origin": "init", "flush": 0,
             "sst": "rsync", "archive": "file", "aged": 0, "load": "rows", "profile": "",
             **dict.fromkeys(PROVIDER_OPTIONS | SERVER_VARIABLES, "")}
@@ -23,6 +22,7 @@ SITE_ACTIONS = ("switch_site", "take_over")
 DAY_ACTIONS = ("migration", "dump", "purge_job", "nightly_backup", "report")
 BRIEF_ACTIONS = ("short_lock", "own_backup", "busy_job")  # they stall no node, so rule 7 leaves them no excuse
 PORT_ACTIONS = ("pause", "reload_proxy", "locking_job")
+MISTAKES = ("wrong_start", "wrong_start", "wrong_start", "wrong_start", "wrong_clones", "two_of_three")
 
 
 def defaults(name):
@@ -102,7 +102,8 @@ def draw_step(rng, name):
 
 
 def draw_actions(rng, settings):
-    usable = sorted(set(ACTIONS) - {"upgrade", *SITE_ACTIONS, *DAY_ACTIONS, *BRIEF_ACTIONS, *PORT_ACTIONS})
+    usable = sorted(set(ACTIONS) - {"upgrade", *SITE_ACTIONS, *DAY_ACTIONS, *BRIEF_ACTIONS, *PORT_ACTIONS,
+                                    *MISTAKES})
     chosen = rng.sample([name for name in usable if ACTIONS[name].is_fault], 3)
     chosen += rng.sample([name for name in usable if not ACTIONS[name].is_fault], 5)
     chosen += rng.sample(DAY_ACTIONS, 2) + rng.sample(BRIEF_ACTIONS, 2) + list(PORT_ACTIONS)
@@ -113,7 +114,15 @@ def draw_actions(rng, settings):
     return chosen
 
 
-def generate(seed, count, only=()):
+def add_mistakes(steps: list, seed: int, count: int) -> None:
+    """They have a generator of their own, so the other steps of the seed stay as they are."""
+    rng = random.Random(f"mistakes {seed}")
+    first = sum(name == "upgrade" for name, _ in steps[:1])
+    for name in rng.choices(MISTAKES, k=count):
+        steps.insert(rng.randint(first, len(steps)), draw_step(rng, name))
+
+
+def generate(seed, count, only=(), mistakes=0):
     """Rounds of up to four steps, with a check between two rounds."""
     rng = random.Random(seed)
     settings = draw_settings(rng, seed)
@@ -126,4 +135,5 @@ def generate(seed, count, only=()):
         steps += [draw_step(rng, name) for name in names]
         if count:
             steps.append(("check", {"node": rng.randint(1, 6)}))
+    add_mistakes(steps, seed, mistakes)
     return Plan(settings, steps)

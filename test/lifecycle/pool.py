@@ -14,13 +14,6 @@ if TYPE_CHECKING:
 
 SIZE = 3
 PAUSE = 0.4  # seconds between two commits of a connection
-CLOSING_FORMAT = 9  # the newest format of the first release whose former writer closes the write port's sessions
-
-
-def keeps_sessions(connection: pymysql.Connection) -> bool:
-    """Whether the node runs a release that cannot make the pool follow the writer."""
-    rows = query(connection, "SHOW STATUS LIKE 'lockstep_format_supported'")
-    return bool(rows) and int(rows[0][1]) < CLOSING_FORMAT
 
 
 class Pool:
@@ -28,14 +21,13 @@ class Pool:
 
     def __init__(self, world: "World", stopping: threading.Event) -> None:
         self.world, self.stopping = world, stopping
-        self.nodes = [""] * SIZE  # of each connection; empty while it is closed, or the rule does not apply
+        self.nodes = [""] * SIZE  # of each connection; empty while it is closed
 
     def keep_connection(self, slot: int) -> None:
         """Replaces a connection only when it is lost."""
         while not self.stopping.wait(PAUSE):
             with contextlib.suppress(pymysql.Error), self.world.edge.node.connect(CLIENT_BOUND + 1) as connection:
-                name = query(connection, "SELECT @@hostname")[0][0]
-                self.nodes[slot] = "" if self.world.is_upgrading and keeps_sessions(connection) else name
+                name = self.nodes[slot] = query(connection, "SELECT @@hostname")[0][0]
                 while not self.stopping.wait(PAUSE) and connection.open:
                     with contextlib.suppress(pymysql.Error):
                         self.world.clients.commit(connection, name)

@@ -79,5 +79,5 @@ def heal(world):
         time.sleep(1)
     world.check_logs()
     world.excuses.close(Excuse.FULL_DISK, Excuse.MISSED_RECOVERY, Excuse.DRAIN)
-    world.lost = []
+    world.lost, world.mistaken = [], {}
     world.calm_since = min(world.calm_since, time.monotonic())

@@ -9,7 +9,7 @@ from .base import ROOT, Finding
 from .excuses import Excuse, Excuses
 from .ledger import Ledger, Write
 from .logs import Logs
-from .plan import Plan, generate
+from .plan import MISTAKES, Plan, generate
 from .proxy import steady_nodes
 from .shrink import shrink
 from .stability import longest_stall
@@ -85,8 +85,9 @@ class PlanTest(unittest.TestCase):
     def test_printed_steps_replay(self):
         drawn = set()
         for seed in range(200):
-            plan = generate(seed, 12)
-            self.assertEqual(Plan.parse(str(generate(seed, 12))), plan)
+            plan = generate(seed, 12, mistakes=2)
+            self.assertEqual(Plan.parse(str(generate(seed, 12, mistakes=2))), plan)
+            self.assertEqual([step for step in plan.steps if step[0] not in MISTAKES], generate(seed, 12).steps)
             drawn.update(name for name, _ in plan.steps)
         self.assertEqual(drawn, {*ACTIONS, "check"})
 

@@ -2,6 +2,7 @@
 import math
 import re
 import signal
+import time
 
 from .base import COMMAND_BOUND, Finding
 from .clients import Clients
@@ -24,6 +25,7 @@ class World:
         self.edge = Edge(lab)
         self.members = []  # the hosts that are meant to be in the cluster
         self.lost = []  # former ones that are gone for good, and that the cluster still expects
+        self.mistaken: dict[Host, float] = {}  # since when each may have a history of its own
         self.archive = ""  # the arguments of `backup setup`
         self.endings = []  # a function for each open fault
         self.calm_since = math.inf  # infinite from a fault or a planned outage until the cluster is healthy
@@ -79,6 +81,11 @@ class World:
     def end_faults(self):
         while self.endings:
             self.endings.pop()()
+
+    def give_up_own_history(self, host: Host) -> None:
+        """The operator discards, on that node, what it has acknowledged since a wrong start."""
+        since, now = self.mistaken.get(host, math.inf), time.time()
+        self.ledger.losses.append(lambda write: write.node == host.name and since <= write.sent < now)
 
     def cut_power(self, hosts):
         def power_returns():

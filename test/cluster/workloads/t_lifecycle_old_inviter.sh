@@ -1,6 +1,5 @@
 # shellcheck shell=bash
-# The listener for invitations that an older release has started outlives the upgrade, and passes no set-up of the backups to a joiner.
-# The printed advice gives that node its archiver.
+# The listener for invitations that the last release has started outlives the upgrade, and a node joins through it.
 # shellcheck source=test/cluster/lifecycle.sh
 . "$(dirname "$0")/lifecycle.sh"
 test_begin

@@ -1,5 +1,4 @@
 """Copies of a node and of the cluster, on the same network and with the same settings. Neither may harm production."""
-import contextlib
 import shutil
 import time
 
@@ -14,11 +13,7 @@ def clone_node(world, host, step):
     """A snapshot of a running machine is booted beside it."""
     clone, snapshot = need(world.spare()), world.lab.work / "snapshot"
     world.disturb()
-    with contextlib.ExitStack() as frozen:
-        for place in host.disks.values():
-            host.must(f"fsfreeze --freeze {place}")
-            frozen.callback(host.must, f"fsfreeze --unfreeze {place}")
-        world.lab.call(f"mkdir -p {snapshot} && cp --sparse=always {host.folder}/*.img {snapshot}")
+    host.snapshot(snapshot)
     clone.replace(snapshot, host.folder / "etc")
     if step.address == "own":
         clone.must(f"sed -i '/^wsrep_node_address/s/=.*/= {clone.address}/; /^wsrep_node_name/s/=.*/= {clone.name}/' "

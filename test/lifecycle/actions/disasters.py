@@ -4,7 +4,6 @@ import time
 from .. import advice, oracle
 from ..action import action, need
 from ..base import CLIENT_BOUND, Finding, wait_until
-from ..world import names
 from . import faults
 
 
@@ -24,14 +23,7 @@ def rebuild(world, host, step):
 def lose_machines(world, _, step):
     gone = faults.victims(world, step)
     need(set(world.nodes()) - set(gone))
-    world.disturb()
-    world.say(f"lost for good: {names(gone)}")
-    for host in gone:
-        host.freeze(True)
-    for host in gone:
-        host.power_off()
-        world.members.remove(host)
-        world.lost.append(host)
+    faults.lose(world, gone)
 
 
 @action("recover", needs_health=True, cause=("power", "link"), seconds=(1, 0, 6))

@@ -26,6 +26,17 @@ def drop(world, host, packets):
     world.lab.call(f"space_filter {host.number} {packets}")
 
 
+def lose(world: World, hosts: list[Host]) -> None:
+    world.disturb()
+    world.say(f"lost for good: {names(hosts)}")
+    for host in hosts:
+        host.freeze(True)
+    for host in hosts:
+        host.power_off()
+        world.members.remove(host)
+        world.lost.append(host)
+
+
 @action(is_fault=True, **SOME)
 def kill(world, _, step):
     """systemd would start a server again that was killed."""
