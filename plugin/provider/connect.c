@@ -372,7 +372,7 @@ static enum ls_rc wait_admitted(struct ls_provider *p, struct ls_provider_settin
 }
 
 static enum ls_rc connect_to(struct ls_provider *p, const char *cluster_name, const char *address,
-                             bool bootstrap, struct ls_error *err)
+                             bool bootstrap, bool *lists_none, struct ls_error *err)
 {
     struct ls_cluster_url *url = ls_alloc_raw(sizeof(*url));
     struct ls_provider_settings s;
@@ -383,7 +383,8 @@ static enum ls_rc connect_to(struct ls_provider *p, const char *cluster_name, co
         rc = ls_migration_fence_check_connect(s.base_dir, err);
     }
     if (rc == LS_OK) {
-        bootstrap = bootstrap || url->count == 0;
+        *lists_none = url->count == 0;
+        bootstrap = bootstrap || *lists_none;
         ls_mutex_lock(&p->lock);
         ls_text_copy(p->cluster.address, sizeof(p->cluster.address),
                      strlen(address) < sizeof(p->cluster.address) ? address : "");
@@ -408,14 +409,18 @@ wsrep_status_t ls_connect_open(wsrep_t *self, const char *cluster_name, const ch
 {
     struct ls_provider *p = ls_node_of(self);
     struct ls_error err = {0};
+    bool lists_none = false;
 
     if (!prepare_connect(p, state_donor)) {
         ls_error_log("Cannot connect: the previous connection to the cluster has not ended yet. "
                      "Wait for open transactions to end, and set wsrep_cluster_address again");
         return WSREP_NODE_FAIL;
     }
-    if (connect_to(p, cluster_name, url, bootstrap, &err) != LS_OK) {
-        ls_error_log("Failed to open channel '%s' at '%s': %s", cluster_name, url, err.text);
+    if (connect_to(p, cluster_name, url, bootstrap, &lists_none, &err) != LS_OK) {
+        ls_error_log("Failed to open channel '%s' at '%s': %s%s", cluster_name, url, err.text,
+                     lists_none ? ". An empty wsrep_cluster_address asks for a bootstrap. To start "
+                                  "normally, list the cluster's nodes there"
+                                : "");
         ls_connect_drop(p);
         ls_mutex_lock(&p->lock);
         ls_state_shift(p, LS_PHASE_ON_LEFT);
