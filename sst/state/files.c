@@ -134,6 +134,9 @@ static const struct ls_state_file marks[] = {
     [LS_MARK_RESTORED] = ROW("lockstep-restored.dat", DATABASE, WITH_DATABASE, REMOVED, STAYS),
     /* From an SST until the node has [disabled its donor's events](sst.md#events-after-an-sst) */
     [LS_MARK_EVENTS] = ROW("lockstep-events.dat", DATABASE, WITH_DATABASE, REMOVED, REMOVED),
+    /* Shows that the files of [tables with a `DATA DIRECTORY`](sst.md#tables-with-a-data-directory)
+       are this node's, so that an SST may replace them */
+    [LS_MARK_OWN_LINKS] = ROW("lockstep-own-links.dat", NODE, WITH_DATABASE, REMOVED, REMOVED),
     /* On a node that has [followed an asynchronous source](async-source.md): lets it recognize its
        source's transactions after a crash, and says whether its position is in doubt */
     [LS_MARK_SOURCE] = ROW("lockstep-source.dat", NODE, WITH_DATABASE, REMOVED, REMOVED),

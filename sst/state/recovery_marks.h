@@ -40,6 +40,8 @@
  *
  * lockstep-source.dat belongs to plugin/provider/node/source_position.h.
  *
+ * lockstep-own-links.dat belongs to outside.h.
+ *
  * lockstep-events.dat says that an SST has brought events which may be enabled, as on its donor.
  *
  * lockstep-transparent.dat holds the seqno since which cluster.transparent is on, or 0 once it has
@@ -74,7 +76,8 @@ enum ls_recovery_mark {
     LS_MARK_TRANSPARENT,
     LS_MARK_OTHER_ENGINES,
     LS_MARK_SOURCE,
-    LS_MARK_EVENTS
+    LS_MARK_EVENTS,
+    LS_MARK_OWN_LINKS
 };
 
 /* Sets a mark to this position, durably. */

@@ -19,6 +19,7 @@
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/source_start.h"
 
+#include "sst/state/outside.h"
 #include "sst/state/recovery_marks.h"
 #include "wsrep/base/logger.h"
 #include "wsrep/os/file.h"
@@ -97,6 +98,8 @@ void ls_node_storage_up(struct ls_provider *p)
         ls_client_reads_watch(note_read, p);
         ls_fulltext_open(ls_saved_state_dir(p->data.saved));
         ls_source_start_storage_up();
+        /* Without the mark, an SST leaves those files to the operator. */
+        (void)ls_outside_mark_own(p->server.data_dir, NULL, NULL);
     }
     keep_order(p);
     if (atomic_load(&p->commits_early) && ls_failed_statement_sees_commits()) {

@@ -22,5 +22,6 @@ void ls_transfer_context_destroy(struct ls_transfer_context *c)
     if (c->watch.estimates) {
         ls_thread_join(c->watch.estimator);
     }
+    ls_outside_free(&c->outside);
     free(c);
 }

@@ -4,6 +4,7 @@
 
 #include "gcomm/net/sst.h"
 #include "plugin/provider/transfer/sst_state.h"
+#include "sst/state/outside.h"
 #include "sst/transport/meter.h"
 #include "sst/transport/tunnel.h"
 #include "wsrep/base/uuid.h"
@@ -24,7 +25,7 @@ struct ls_sst_wait {
     bool delivered; /* the donor has reported success, before or after sst_received */
     int rcode;      /* RECEIVED: the script's result, and what it received */
     struct ls_gtid position;
-    char failure[200]; /* not empty: why the SST can no longer succeed */
+    char failure[400]; /* not empty: why the SST can no longer succeed */
     bool donor_failed; /* and all nodes know it, so a new request gets a new donor */
 };
 
@@ -73,6 +74,9 @@ struct ls_transfer_context {
     struct ls_sst_transport transport;
     struct ls_failed_donors failed;
     struct ls_ist_sent sent[LS_MAX_MEMBERS];
+    /* See outside_tables.h: rsync or mariabackup is at work here, and the links from before. */
+    bool replaces_files;
+    struct ls_outside_files outside;
     char donor_list[512]; /* wsrep_sst_donor, as connect gave it */
     uint64_t copied_at;   /* index of the request for the last SST; 0: there was none */
     bool linked;          /* the database's files, by sst/state/kept.h */

@@ -7,6 +7,7 @@
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/state.h"
 #include "plugin/provider/transfer/context.h"
+#include "plugin/provider/transfer/outside_tables.h"
 #include "plugin/provider/transfer/transport.h"
 #include "plugin/provider/transfer/watch.h"
 
@@ -89,6 +90,13 @@ void ls_donation_begin(struct ls_provider *p, void *recv_ctx, struct ls_item *it
     }
     if (d->bypass_at == LS_SEQNO_UNDEFINED && !ls_transport_permits(p, d)) {
         end_donation(p, -EPERM);
+        return;
+    }
+    const int refusal = d->bypass_at == LS_SEQNO_UNDEFINED
+                            ? ls_outside_tables_check_request(p, (const char *)d->request)
+                            : 0;
+    if (refusal != 0) {
+        end_donation(p, refusal);
         return;
     }
     ls_mutex_lock(&p->lock);

@@ -17,6 +17,7 @@
 #include "plugin/provider/transfer/copied_events.h"
 #include "plugin/provider/transfer/failed_donors.h"
 #include "plugin/provider/transfer/gtid_domain.h"
+#include "plugin/provider/transfer/outside_tables.h"
 #include "plugin/provider/transfer/rejoin.h"
 #include "plugin/provider/transfer/requests.h"
 #include "plugin/provider/transfer/transport.h"
@@ -197,6 +198,7 @@ static _Noreturn void abort_sst(struct ls_provider *p, const char *why)
                      "data. mariabackup's incomplete copy is in .sst there, and can be deleted",
                      p->server.data_dir);
     }
+    ls_outside_tables_explain(p);
     ls_fatal_abort(p, why);
 }
 
@@ -248,6 +250,7 @@ static void save_sst(struct ls_provider *p, const struct ls_join *join, struct a
 {
     if (!ask->saved) {
         ask->saved = true;
+        ls_outside_tables_end(p);
         sync_sst(p);
         ls_copied_events_note(p, &join->config.group);
         ls_source_start_copied();
@@ -275,6 +278,7 @@ static void wait_received(struct ls_provider *p, const struct ls_join *join, str
     for (bool last = false; !last;) {
         ls_mutex_unlock(&p->lock);
         ls_watch_measure(p);
+        ls_outside_tables_follow(p);
         ls_mutex_lock(&p->lock);
         ls_transport_check_joiner(p);
         last = over(p);
@@ -677,6 +681,9 @@ bool ls_joiner_fetch(struct ls_provider *p, const struct ls_join *join, int64_t 
         wait_for_donor(p);
     }
     bool before_storage = !ls_recover_storage_is_open();
+    if (before_storage) {
+        ls_outside_tables_begin(p);
+    }
     void *req = ask_server(p, &len);
     if (len == 0) {
         free(req);

@@ -9,6 +9,7 @@
 #include "plugin/provider/node/fatal.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/transfer/context.h"
+#include "plugin/provider/transfer/outside_tables.h"
 
 #include "sst/donor/donor.h"
 #include "sst/donor/rejoin.h"
@@ -159,7 +160,7 @@ static void advise(struct ls_provider *p, struct rejoin *r)
         return;
     }
     struct ls_rejoin_estimate e = estimate(p, r);
-    if (e.sst_faster) {
+    if (e.sst_faster && ls_outside_tables_check(p, ls_server_sst_method()) == 0) {
         ls_info("Rejoining by IST, although an SST would be much faster. Estimates: %s. For an "
                 "SST, restart this server once with rejoin.method=sst in wsrep_provider_options. "
                 "Whatever only this node has is then lost%s",
@@ -214,6 +215,9 @@ bool ls_rejoin_takes_sst(struct ls_provider *p, const struct ls_join *join)
     if (!r.settings.rejoin_by_sst) {
         advise(p, &r);
         return false;
+    }
+    if (r.veto == NULL) {
+        r.veto = ls_outside_tables_refusal(ls_outside_tables_check(p, ls_server_sst_method()));
     }
     if (r.veto != NULL) {
         ls_info("Rejoining by IST: %s", r.veto);

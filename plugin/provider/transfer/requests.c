@@ -5,6 +5,7 @@
 #include "plugin/provider/node/state.h"
 #include "plugin/provider/transfer/context.h"
 #include "plugin/provider/transfer/deferred.h"
+#include "plugin/provider/transfer/outside_tables.h"
 
 #include "sst/donor/donor.h"
 #include "wsrep/base/alloc.h"
@@ -134,9 +135,17 @@ void ls_requests_take_failure(struct ls_provider *p, uint64_t index,
         p->state.unreported_sst_error = 0;
     } else if (w->state == LS_SST_GRANTED && index > w->granted_at &&
                ls_uuid_equal(&s->id, &w->donor) && s->incarnation == w->donor_incarnation) {
-        snprintf(w->failure, sizeof(w->failure),
-                 "The donor %s could not send the SST (error %lld, see its error log)",
-                 ls_node_member_text(&p->cluster.config, &w->donor, donor), (long long)s->seqno);
+        ls_node_member_text(&p->cluster.config, &w->donor, donor);
+        const char *refusal = ls_outside_tables_refusal(s->seqno);
+        if (refusal != NULL) {
+            snprintf(w->failure, sizeof(w->failure),
+                     "The donor %s refuses, and logs the tables that are the cause. %s", donor,
+                     refusal);
+        } else {
+            snprintf(w->failure, sizeof(w->failure),
+                     "The donor %s could not send the SST (error %lld, see its error log)", donor,
+                     (long long)s->seqno);
+        }
         w->donor_failed = true;
         ls_cond_broadcast(&p->changed);
     }

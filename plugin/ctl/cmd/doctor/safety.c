@@ -317,6 +317,7 @@ const struct ls_doctor_check ls_doctor_safety_checks[] = {
     {"apply-errors", .node = check_apply_errors},
     {"applier-timeouts", .node = check_applier_limits},
     {"sst-method", .node = check_sst_method},
+    {"sst-tables", .cluster = ls_doctor_check_outside_tables},
     {"archive", .cluster = check_archive},
     {"connections", .node = check_connections},
     {"isolation", .node = check_isolation},
