@@ -101,7 +101,7 @@ jobs:
         with:
           fetch-depth: 0
       - run: scripts/install-deps stages cluster && scripts/build
-      - run: test/lifecycle/run --minutes 60 --seed "$(date +%s)${{ matrix.shard }}000"
+      - run: test/lifecycle/run --minutes 60 --mistakes 2 --seed "$(date +%s)${{ matrix.shard }}000"
       - uses: actions/upload-artifact@v4
         if: failure()
         with:
