@@ -28,7 +28,8 @@ class Edge(Host):
         printed = self.shell("lockstepctl haproxy " + " ".join(f"{host.name}={host.address}" for host in hosts))
         if not printed.ok:
             raise LabError(f"lockstepctl haproxy fails: {printed.text}")
-        text = printed.out.replace("bind :3306", "bind /run/writer.sock").replace("bind :3307", "bind /run/readers.sock")
+        text = printed.out.replace("bind :3306", "bind /run/writer.sock")
+        text = text.replace("bind :3307", "bind /run/readers.sock")
         text = text.replace("\nglobal\n", "\nglobal\n    stats socket /run/stats.sock\n")
         text += f"listen store\n    bind :{STORE_PORT}\n    server store 127.0.0.1:9001 no-check\n"
         self.path("/run/haproxy.cfg").write_text(text)

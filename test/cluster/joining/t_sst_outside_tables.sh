@@ -22,6 +22,7 @@ must runs 0 2 join --yes "$(invitation 1)"
 
 log_of() { echo "$LS_WORK/db$1/var/log/lockstep-mariadb.log"; }
 said() { tail -n "+${logged[$1]}" "$(log_of "$1")" | grep -qE -- "$2"; }
+refused_tables() { tail -n "+${logged[1]}" "$(log_of 1)" | sed -n 's/\. .*//; s/.*Refusing an SST request because of //p'; }
 has_exited() { ! on 2 pgrep -x mariadbd >/dev/null; }
 is_synced() { [ "$(status_of "$1" wsrep_local_state_comment 2>/dev/null)" = Synced ]; }
 rows_of() { query "$1" "SET wsrep_sync_wait=1; $(printf 'SELECT GROUP_CONCAT(id ORDER BY id) FROM t.%s;' "${tables[@]}")" 2>&1; }
@@ -33,6 +34,7 @@ launch() {
     on 2 setsid -f sh -c 'echo $$ >/run/session; exec mariadbd --user=mysql "$@" >>/var/log/lockstep-mariadb.log 2>&1' \
         sh "--wsrep-sst-method=$1" &&
         wait_until 30 said 2 'Starting MariaDB' && wait_until 180 eval 'is_synced 2 || has_exited' || return 1
+    # shellcheck disable=SC2016 # for that shell
     is_synced 2 || on 2 sh -c 'while pids=$(pgrep -s "$(cat /run/session)"); do kill -KILL $pids 2>/dev/null; sleep 0.2; done'
 }
 
@@ -58,12 +60,12 @@ for transport in group script; do
     must fall_behind
     must launch mariabackup
     must has_exited
-    expect "the donor names Aria's table" said 1 'Refusing an SST request because of t.aria\.'
+    expect_same "the donor names Aria's table" t.aria "$(refused_tables)"
     expect "the joiner has the advice" said 2 'Copy their rows into new tables without it, and drop them'
     must recreate aria
     must launch rsync
     must has_exited
-    expect "the donor names the tables" said 1 'Refusing an SST request because of t.far, t.myisam, t.parts#P#far\.'
+    expect_same "the donor names the tables" "t.far, t.myisam, t.parts#P#far" "$(refused_tables)"
     expect "the joiner has the advice" said 2 'Set wsrep_sst_method=mariabackup on the joiner'
     expect "  and its files" on 2 test -e $volume/t/far.ibd
     must launch mariabackup
