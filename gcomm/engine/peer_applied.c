@@ -4,9 +4,9 @@
  * With ack.level=applied a node is always subscribed: a commit returns when every healthy member
  * has applied it. A member that stalls is not waited for until it has caught up.
  *
- * The value of WANT_APPLIED has the bits below. A
- * node that has seen WANT_IF_READ on a connection says there whether its clients read, at once and
- * at each change, by two values of APPLIED that are no seqnos. */
+ * The value of WANT_APPLIED has the bits below. A node that has seen WANT_IF_READ on a connection
+ * says there whether its clients read, at once and at each change, by two values of APPLIED that
+ * are no seqnos. */
 #include "gcomm/engine/peer_applied.h"
 
 #include "gcomm/engine/applier_wait.h"

@@ -1,11 +1,10 @@
 # DDL that the server replicates inexactly or not at all reaches all nodes as it was meant, or is refused.
-# Node2 loads OLD_PROVIDER, if that is set.
 # shellcheck shell=bash source=test/cluster/prevent.sh
 . "$(dirname "$0")/prevent.sh"
 test_begin
 must cluster_prepare 2
 must node_start 1 --wsrep-new-cluster
-must node_start 2 --log-bin=binlog --log-bin-trust-function-creators=OFF ${OLD_PROVIDER:+"--wsrep-provider=$OLD_PROVIDER"}
+must node_start 2 --log-bin=binlog --log-bin-trust-function-creators=OFF
 must sql 1 "CREATE DATABASE t"
 on_both() { values_are '=' "$2 $2" "$(run 1 "SET wsrep_sync_wait = 15; $1") $(run 2 "SET wsrep_sync_wait = 15; $1")"; }
 has_routine() { on_both "SELECT CONCAT(security_type, ':', HEX(comment)) FROM mysql.proc WHERE db = 't' AND name = '$1'" "$2"; }
@@ -24,7 +23,6 @@ must run 1 "SET STATEMENT max_statement_time = 100 FOR /*!50003 ALTER FUNCTION l
 expect "  also behind SET STATEMENT and in a comment" has_access CONTAINS_SQL
 expect_same "  and keeps its setting" 0 "$(sql 2 "SELECT @@log_bin_trust_function_creators")"
 origin=2
-[ -z "${OLD_PROVIDER:-}" ] || origin=1 # 0.6.0 does not replicate its own
 must sql $origin "SET sql_mode = NO_BACKSLASH_ESCAPES; ALTER FUNCTION t.F COMMENT '\\'"
 expect "so is ALTER FUNCTION, in its sql_mode" has_routine f DEFINER:5C
 must sql 1 "CREATE USER guest$IDENTIFIED; GRANT EXECUTE ON t.* TO guest"

@@ -24,4 +24,4 @@ expect_rows "a node that was voted out shows its error, and nothing as current" 
 expect_rows "the other nodes drop it" 2 member "len(rows) == 3 and not any(r['stale'] for r in rows)"
 expect_rows "its events have the reason" 3 event "any('This node is inconsistent' in r['text'] for r in rows)"
 expect_rows "and theirs the vote and the view" 2 event \
-    "any(r['kind'] == 'vote' for r in rows) and any(r['text'].endswith('; node3 left') for r in rows)"
+    "any(r['kind'] == 'vote' for r in rows) and any(r['text'].endswith('; node3 left as inconsistent') for r in rows)"

@@ -17,13 +17,13 @@ must hosts_make 4
 must runs 0 1 init production
 must runs 0 2 join --yes "$(invitation 1)"
 must runs 0 3 join --yes "$(invitation 2)"
-
 must runs 0 4 join "$(invitation 3 --arbitrator)"
 must runs 0 1 remove db4 --yes
 
 for i in 3 2 1; do must server_down $i; done
-upgrade() { machine_kill "$1" && unset "HOST_BUILD[$1]" && host_boot "$1" && server_up "$1"; }
-for i in 1 2 3; do must upgrade $i; done
+upgrade() { machine_kill "$1" && unset "HOST_BUILD[$1]" && host_boot "$1"; }
+for i in 1 2 3 4; do must upgrade $i; done
+for i in 1 2 3; do must server_up $i; done
 for i in 2 4; do must keep_ca $i first; done
 must runs 0 1 remove db2 --yes --json
 expect "remove ends all three" ctl_json 'j["barred"] and j["key_revoked"] and j["login_changed"]'

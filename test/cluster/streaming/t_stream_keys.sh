@@ -1,11 +1,11 @@
 # An open stream whose keys miss a conflict claims the tables concerned, whatever their names, and no others. The other write gets
-# error 1213 from certification, and all nodes stay. Node2 loads OLD_PROVIDER, if that is set.
+# error 1213 from certification, and all nodes stay.
 # shellcheck shell=bash source=test/cluster/streams.sh
 . "$(dirname "$0")/streams.sh"
 test_begin
 must cluster_prepare 2
 must node_start 1 --wsrep-new-cluster
-must node_start 2 ${OLD_PROVIDER:+"--wsrep-provider=$OLD_PROVIDER"}
+must node_start 2
 must streams_table
 PARENT="\`t-2\`.\`pär ent\`"
 must sql 1 "SET NAMES utf8mb4; CREATE DATABASE \`t-2\`; CREATE TABLE t.gate (id SERIAL); CREATE TABLE t.lone (id SERIAL);
