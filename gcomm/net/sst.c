@@ -11,7 +11,7 @@ bool ls_net_sst_peer(struct ls_net *net, const struct ls_uuid *peer, struct ls_n
     if (p == NULL || p->main == NULL) {
         return false;
     }
-    *out = (struct ls_net_sst_peer){p->incarnation, p->main->version, p->main->sst_methods};
+    *out = (struct ls_net_sst_peer){p->incarnation, p->main->sst_methods};
     return true;
 }
 

@@ -12,8 +12,6 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#define LS_NET_SST_VERSION 3
-
 struct ls_net;
 struct ls_tcp_detached;
 
@@ -42,7 +40,6 @@ struct ls_net_sst {
 /* What a peer's HELLO says. */
 struct ls_net_sst_peer {
     uint64_t incarnation;
-    uint8_t version;
     uint32_t methods;
 };
 /* False: it is not connected. */

@@ -49,7 +49,6 @@ struct ls_sst_transport {
     enum ls_script_method method;
     struct ls_net_sst_peer peer;
     bool peer_known;
-    bool warned; /* of an older donor */
     bool ending; /* a thread waits for the donor's tunnel, and will destroy it */
     struct ls_tunnel *tunnel;
 };

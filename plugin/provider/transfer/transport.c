@@ -167,7 +167,7 @@ static struct ls_tunnel_options begin(struct ls_provider *p, bool donor,
     t->donor = donor;
     t->id = *id;
     t->method = request->method;
-    t->peer_known = t->warned = false;
+    t->peer_known = false;
     atomic_store(&t->active, true);
     return opt;
 }
@@ -382,12 +382,6 @@ void ls_transport_check_joiner(struct ls_provider *p)
 
     if (t->tunnel == NULL || t->donor) {
         return;
-    }
-    if (t->peer_known && t->peer.version < LS_NET_SST_VERSION && !t->warned) {
-        t->warned = true;
-        ls_warn("The donor runs an older release, which lacks sst.transport=group. This SST uses "
-                "the script's own port, unencrypted unless [sst] has TLS. That port must be open "
-                "until all nodes are upgraded");
     }
     ls_tunnel_get_status(t->tunnel, &status);
     if (status.failure[0] != '\0' && w->failure[0] == '\0') {

@@ -42,7 +42,7 @@ void ls_watch_follow_tunnel(struct ls_provider *p)
         return;
     }
     ls_tunnel_get_status(t->tunnel, &status);
-    w->meter.transport = t->peer_known && t->peer.version < LS_NET_SST_VERSION ? "script" : "group";
+    w->meter.transport = "group";
     w->tunnelled = status.connected;
     if (status.connected) {
         w->meter.done = status.plain_bytes;
