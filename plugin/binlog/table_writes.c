@@ -19,29 +19,37 @@ static bool is_savepoint(const struct ls_binlog_event *e)
     return yes;
 }
 
-/* `maps` stands before the statement's table maps, which have no row event between them. */
-static bool find_map(struct ls_reader maps, struct ls_row_event *out)
+static bool read_names(const struct ls_binlog_event *map, struct ls_row_event *out)
 {
     struct ls_piece names[2];
 
+    if (!ls_table_map_names(map, names)) {
+        return false;
+    }
+    out->schema = names[0];
+    out->table = names[1];
+    return true;
+}
+
+/* `maps` stands before the statement's table maps, which have no row event between them. */
+static bool find_map(struct ls_reader maps, struct ls_row_event *out)
+{
     while (ls_events_next(&maps, &out->map) && !ls_event_has_rows(out->map.type)) {
-        if (ls_event_table_id(&out->map) == ls_event_table_id(&out->event) &&
-            ls_table_map_names(&out->map, names)) {
-            out->schema = names[0];
-            out->table = names[1];
+        if (ls_event_table_id(&out->map) == out->table_id && read_names(&out->map, out)) {
             return true;
         }
     }
     return false;
 }
 
-static bool describe(struct ls_reader maps, struct ls_row_event *out)
+static bool describe(struct ls_row_event *out)
 {
     struct ls_rows rows;
 
-    if (!ls_rows_read(&out->event, &rows) || !find_map(maps, out)) {
+    if (!ls_rows_read(&out->event, &rows)) {
         return false;
     }
+    out->table_id = ls_event_table_id(&out->event);
     out->inserts = rows.kind == LS_ROW_INSERT;
     out->updates = rows.kind == LS_ROW_UPDATE;
     out->deletes = rows.kind == LS_ROW_DELETE;
@@ -50,23 +58,51 @@ static bool describe(struct ls_reader maps, struct ls_row_event *out)
     return true;
 }
 
+struct ls_event_walk ls_event_walk_begin(struct ls_piece events)
+{
+    const struct ls_reader r = ls_reader_init(events.data, events.len);
+
+    return (struct ls_event_walk){.events = r, .maps = r, .maps_ended = true, .only_rows = true};
+}
+
+enum ls_walk_step ls_event_walk_next(struct ls_event_walk *w, struct ls_row_event *e)
+{
+    const struct ls_reader before = w->events;
+
+    if (!ls_events_next(&w->events, &e->event)) {
+        w->is_whole = ls_reader_left(&before) == 0;
+        w->only_rows = w->only_rows && w->is_whole;
+        return LS_WALK_END;
+    }
+    if (e->event.type == LS_EVENT_TABLE_MAP) {
+        w->maps = w->maps_ended ? before : w->maps;
+        w->maps_ended = false;
+        e->table_id = ls_event_table_id(&e->event);
+        return read_names(&e->event, e) ? LS_WALK_MAP : LS_WALK_OTHER;
+    }
+    if (describe(e)) {
+        const bool is_mapped = find_map(w->maps, e);
+
+        w->maps_ended = w->maps_ended || is_mapped;
+        w->only_rows = w->only_rows && is_mapped;
+        return is_mapped ? LS_WALK_ROWS : LS_WALK_UNMAPPED;
+    }
+    if (e->event.type != LS_EVENT_ANNOTATE && e->event.type != LS_EVENT_GTID) {
+        w->only_rows = w->only_rows && is_savepoint(&e->event);
+    }
+    return LS_WALK_OTHER;
+}
+
 bool ls_table_writes_each(struct ls_piece events,
                           void (*fn)(void *ctx, const struct ls_row_event *e), void *ctx)
 {
-    struct ls_reader r = ls_reader_init(events.data, events.len), maps = r;
-    bool is_complete = true, maps_ended = true;
+    struct ls_event_walk w = ls_event_walk_begin(events);
     struct ls_row_event e;
 
-    for (struct ls_reader before = r; ls_events_next(&r, &e.event); before = r) {
-        if (e.event.type == LS_EVENT_TABLE_MAP) {
-            maps = maps_ended ? before : maps;
-            maps_ended = false;
-        } else if (describe(maps, &e)) {
-            maps_ended = true;
+    for (enum ls_walk_step step; (step = ls_event_walk_next(&w, &e)) != LS_WALK_END;) {
+        if (step == LS_WALK_ROWS) {
             fn(ctx, &e);
-        } else if (e.event.type != LS_EVENT_ANNOTATE && e.event.type != LS_EVENT_GTID) {
-            is_complete = is_complete && is_savepoint(&e.event);
         }
     }
-    return is_complete && ls_events_are_whole(events.data, events.len);
+    return w.only_rows;
 }

@@ -21,16 +21,16 @@
 #include "plugin/provider/client/ordering.h"
 #include "plugin/provider/client/row_keys.h"
 #include "plugin/provider/client/submit.h"
-#include "plugin/provider/client/table_keys.h"
 #include "plugin/provider/client/taken_back.h"
 #include "plugin/provider/client/voted_down.h"
+#include "plugin/provider/client/writes.h"
 #include "plugin/provider/ddl/origin/replace.h"
 #include "plugin/provider/ddl/origin/table_fence.h"
 #include "plugin/provider/mariadb/hooks/autocommit_retry.h"
+#include "plugin/provider/mariadb/hooks/hooks.h"
 #include "plugin/provider/mariadb/hooks/statement_end.h"
 #include "plugin/provider/mariadb/server/abi/server.h"
 #include "plugin/provider/mariadb/server/applier/apply_failure.h"
-#include "plugin/provider/mariadb/server/durability/async_replica.h"
 #include "plugin/provider/mariadb/server/durability/unsynced_commit.h"
 #include "plugin/provider/mariadb/server/locks/victim.h"
 #include "plugin/provider/mariadb/server/session/session.h"
@@ -53,7 +53,11 @@
 #include "wsrep/os/clock.h"
 #include "wsrep/os/process.h"
 
+#include <stdio.h>
 #include <stdlib.h>
+
+#define TEXT_SIZE 512 /* the server cuts an error there */
+#define UNSUPPORTED_LOG_US 60000000
 
 /* The error of a certified commit fragment whose stream DDL has rolled back on this node. */
 static const char stream_is_gone_text[] = " The stream was rolled back, Error_code: 1213;";
@@ -71,16 +75,10 @@ static enum ls_size_cause size_cause(enum ls_rc rc)
 
 static wsrep_status_t status_of_append(enum ls_rc rc)
 {
-    switch (rc) {
-    case LS_OK:
-        return WSREP_OK;
-    case LS_E_TOOBIG:
-    case LS_E_NOSPC:
+    if (is_about_size(rc)) {
         ls_size_error_note(size_cause(rc));
-        return WSREP_SIZE_EXCEEDED;
-    default:
-        return WSREP_NODE_FAIL;
     }
+    return ls_objections_status_of_append(rc);
 }
 
 /* This thread's last CREATE TABLE ... SELECT, which the server may forget to release. */
@@ -157,15 +155,16 @@ wsrep_status_t ls_commit_append_key(wsrep_t *self, wsrep_ws_handle_t *handle,
     size_t position = ls_ws_key_count(trx->builder);
     enum ls_rc rc =
         count == 0 ? ls_submit_add_keys(trx->builder, keys, 0, (enum ls_key_type)type) : LS_OK;
-    for (size_t i = 0; i < count && rc == LS_OK; i++) {
+    bool is_refused = false;
+    for (size_t i = 0; i < count && rc == LS_OK && !is_refused; i++) {
         ls_deadlocks_note_key(trx, &keys[i], type);
         ls_unshared_note_key(ls_node_of(self), trx, &keys[i]);
-        rc = ls_row_keys_add(ls_node_of(self), trx, &keys[i], (enum ls_key_type)type);
+        rc = ls_row_keys_add(ls_node_of(self), trx, &keys[i], (enum ls_key_type)type, &is_refused);
     }
     if (ls_ws_key_count(trx->builder) > position) {
         note_key(trx, position, keys, count);
     }
-    if (rc == LS_E_INTERRUPTED) { /* only the statement fails */
+    if (is_refused) { /* only the statement fails */
         return WSREP_NOT_ALLOWED;
     }
     if (rc != LS_OK && trx->append_rc == LS_OK) {
@@ -190,8 +189,8 @@ wsrep_status_t ls_commit_append_data(wsrep_t *self, wsrep_ws_handle_t *handle,
     }
     /* Here, since the server certifies a fragment in another session, whose error does not reach
      * the client. Certify then fails; a failure here would count as one of the binary log. */
-    if (trx->append_rc == LS_E_NOT_PRIMARY || ls_replica_refuses_commit(ls_node_of(self))) {
-        trx->append_rc = LS_E_NOT_PRIMARY;
+    trx->has_met_replica = trx->has_met_replica || ls_replica_refuses_commit(ls_node_of(self));
+    if (trx->has_met_replica) {
         return WSREP_OK;
     }
     for (size_t i = 0; i < count && rc == LS_OK; i++) {
@@ -210,6 +209,9 @@ static wsrep_status_t certify_decided(struct ls_provider *p, struct ls_trx *trx,
     ls_mutex_lock(&trx->lock);
     enum ls_trx_state state = trx->state;
     bool aborted = trx->aborted;
+    /* Only a write-set without a seqno is answered with "not sent" or "unknown". */
+    LS_ASSERT((trx->seqno == LS_SEQNO_UNDEFINED) ==
+              (state == LS_TRX_ABORTED || state == LS_TRX_LOST));
     ls_mutex_unlock(&trx->lock);
 
     switch (state) {
@@ -246,53 +248,105 @@ static wsrep_status_t certify_decided(struct ls_provider *p, struct ls_trx *trx,
     }
 }
 
+/* The server turns each failure of a fragment into a deadlock error. */
+static void tell_client(uint32_t flags, const char *reason)
+{
+    if ((flags & LS_WS_TRX_END) == 0) {
+        ls_info("A streamed transaction gets error 1213. %s", reason);
+    } else if (ls_hooks_have("error-handler")) {
+        ls_server_explain_failure(reason);
+    } else {
+        (void)ls_server_fail_statement(reason); /* nothing would reword the server's own error */
+    }
+}
+
+static void tell_unsupported(struct ls_provider *p, const char *reason)
+{
+    int64_t now_us = ls_clock_us(), due_us = atomic_load(&p->client->fragment_log_us);
+
+    if (now_us >= due_us && atomic_compare_exchange_strong(&p->client->fragment_log_us, &due_us,
+                                                           now_us + UNSUPPORTED_LOG_US)) {
+        ls_error_log("Transaction rolled back with error 1105 (Maximum writeset size exceeded): %s",
+                     reason);
+    }
+    ls_size_error_note(LS_SIZE_OTHER);
+}
+
+static wsrep_status_t tell_unbuilt(enum ls_rc rc)
+{
+    ls_info("Transaction rolled back: its write-set could not be built (%s).",
+            is_about_size(rc) ? ls_size_error_advice(size_cause(rc)) : ls_rc_name(rc));
+    return status_of_append(rc);
+}
+
+static void tell(struct ls_provider *p, const struct ls_trx *trx, uint32_t flags,
+                 struct ls_write_refusal r)
+{
+    static _Thread_local char text[TEXT_SIZE];
+
+    switch (r.report) {
+    case LS_TELL_NOTHING:
+        break;
+    case LS_TELL_CONFLICT:
+        atomic_fetch_add(&p->counters.local_cert_failures, 1);
+        break;
+    case LS_TELL_CLIENT:
+        tell_client(flags, r.text);
+        break;
+    case LS_TELL_DIFFERENCE:
+        snprintf(text, sizeof(text), "Rolled back, and no node has changed. %s", r.text);
+        tell_client(flags, text);
+        break;
+    case LS_TELL_LOG:
+        ls_info("Transaction %llu is rolled back: %s", (unsigned long long)trx->id, r.text);
+        break;
+    case LS_TELL_STREAM_LOG:
+        ls_info("The stream of transaction %llu is rolled back: %s", (unsigned long long)trx->id,
+                r.text);
+        break;
+    case LS_TELL_UNBUILT:
+        (void)tell_unbuilt(trx->append_rc);
+        break;
+    case LS_TELL_UNSUPPORTED:
+        tell_unsupported(p, r.text);
+        break;
+    case LS_TELL_WARNING:
+        ls_warn("Committing an unsafe transaction of connection %lu, because of ddl.unsafe=report. "
+                "Compare the nodes with lockstepctl verify. %s",
+                ls_server_connection_id(), r.text);
+        break;
+    }
+}
+
+/* Reads the events, judges them, and adds the keys. WSREP_OK: the write-set is complete. */
+static wsrep_status_t build(struct ls_provider *p, struct ls_trx *trx, uint32_t *flags)
+{
+    struct ls_writes writes = ls_writes_read(p, trx, *flags);
+    const struct ls_write_refusal refusal = ls_objections_judge(&writes.objections);
+    wsrep_status_t rc = refusal.status;
+
+    tell(p, trx, *flags, refusal);
+    if (rc == WSREP_OK) {
+        *flags = ls_ordering_decide(p, trx, &writes, *flags);
+        if (ls_ws_is_fragment(*flags) && (*flags & LS_WS_ROLLBACK) == 0 &&
+            !ls_keyless_may_send(p, trx, &writes, (*flags & LS_WS_TRX_END) != 0)) {
+            rc = WSREP_TRX_FAIL;
+        } else if (trx->append_rc != LS_OK) {
+            rc = tell_unbuilt(trx->append_rc);
+        }
+    }
+    ls_writes_free(&writes);
+    return rc;
+}
+
+/* The checks after build() need the complete keys, and may wait for a schema change. */
 static wsrep_status_t certify(struct ls_provider *p, struct ls_trx *trx, wsrep_conn_id_t conn,
                               uint32_t flags, wsrep_trx_meta_t *meta)
 {
-    bool fragment = (flags & LS_WS_TRX_START) == 0 || (flags & LS_WS_TRX_END) == 0;
+    const bool fragment = ls_ws_is_fragment(flags);
 
     ls_server_note_streaming(fragment);
-    if (trx->append_rc == LS_E_NOT_PRIMARY || ls_replica_refuses_commit(p)) {
-        return WSREP_CONN_FAIL;
-    }
-    if ((flags & LS_WS_TRX_END) != 0 && !ls_async_replica_await_earlier()) {
-        return WSREP_TRX_FAIL;
-    }
-    if (trx->append_rc == LS_OK &&
-        ((fragment && !ls_taken_back_may_send(trx)) || !ls_taken_back_is_whole(trx))) {
-        return WSREP_TRX_FAIL;
-    }
-    if (trx->append_rc == LS_OK) {
-        trx->append_rc = ls_row_keys_add_hashes(trx);
-    }
-    if (trx->append_rc == LS_OK) {
-        trx->append_rc = ls_ordering_decide(p, trx, &flags);
-        if (trx->append_rc == LS_E_INTERRUPTED || trx->append_rc == LS_E_BUSY) {
-            return trx->append_rc == LS_E_BUSY ? WSREP_TRX_FAIL : WSREP_CONN_FAIL;
-        }
-    }
-    if (!fragment && trx->append_rc == LS_OK) {
-        trx->append_rc = ls_table_keys_add_mapped(trx);
-    }
-    if (fragment && (flags & LS_WS_ROLLBACK) == 0 && trx->append_rc == LS_OK) {
-        trx->append_rc = ls_fragment_add_locked(trx);
-        if (!ls_keyless_may_send(p, trx, (flags & LS_WS_TRX_END) != 0)) {
-            return WSREP_TRX_FAIL;
-        }
-    }
-    if (trx->append_rc != LS_OK) {
-        ls_info("Transaction rolled back: its write-set could not be built (%s).",
-                is_about_size(trx->append_rc) ? ls_size_error_advice(size_cause(trx->append_rc))
-                                              : ls_rc_name(trx->append_rc));
-        return status_of_append(trx->append_rc);
-    }
-    if (atomic_load(&p->state.inconsistent)) {
-        return WSREP_NODE_FAIL;
-    }
-    if (!ls_state_accepts_commits(p)) {
-        return WSREP_CONN_FAIL;
-    }
-    wsrep_status_t rc = (flags & LS_WS_TRX_END) == 0 ? ls_fragment_check(p, flags) : WSREP_OK;
+    const wsrep_status_t rc = build(p, trx, &flags);
     if (rc != WSREP_OK) {
         return rc;
     }
@@ -440,7 +494,8 @@ static wsrep_status_t enter_local(struct ls_provider *p, struct ls_trx *trx)
     case LS_TRX_FAILED:
         ls_trx_move(trx, LS_TRX_LEAVING);
         break;
-    default:
+    default: /* only what has passed certification commits, and after all earlier seqnos */
+        LS_ASSERT(!trx->rejected && ls_monitor_position(&p->commit_order) >= trx->seqno - 1);
         ls_trx_move(trx, LS_TRX_COMMITTING);
         break;
     }

@@ -1,66 +1,31 @@
-/* Refuses the fragments of XA, settles their seqnos, and sends rollback fragments. */
+/* Adds the keys of a fragment's locks, settles its seqno, and sends rollback fragments. */
 #include "plugin/provider/client/fragment.h"
 
 #include "plugin/provider/apply/progress.h"
 #include "plugin/provider/apply/votes.h"
 #include "plugin/provider/client/context.h"
-#include "plugin/provider/client/table_keys.h"
 #include "plugin/provider/mariadb/server/locks/table_locks.h"
-#include "plugin/provider/mariadb/server/session/size_error.h"
 #include "plugin/provider/node/node.h"
 
 #include "wsrep/base/assert.h"
-#include "wsrep/base/logger.h"
-#include "wsrep/os/clock.h"
 
 #include <string.h>
 
-#define FRAGMENT_LOG_US 60000000
-
-/* The server turns every other answer to a fragment into a deadlock error, which clients would
- * retry for ever. */
-wsrep_status_t ls_fragment_check(struct ls_provider *p, uint32_t flags)
-{
-    if ((flags & LS_WS_TRX_PREPARE) == 0) {
-        return WSREP_OK;
-    }
-    int64_t now_us = ls_clock_us();
-    int64_t due_us = atomic_load(&p->client->fragment_log_us);
-    if (now_us >= due_us && atomic_compare_exchange_strong(&p->client->fragment_log_us, &due_us,
-                                                           now_us + FRAGMENT_LOG_US)) {
-        ls_error_log("Transaction rolled back with error 1105 (Maximum writeset size exceeded): XA "
-                     "transactions are not supported.");
-    }
-    ls_size_error_note(LS_SIZE_OTHER);
-    return WSREP_SIZE_EXCEEDED;
-}
-
-struct locked_keys {
-    struct ls_trx *trx;
-    enum ls_rc rc;
-};
-
 /* A fragment may have locked the table of fragments. A key for it would conflict with all
  * statements on accounts, whose key is the schema mysql. */
-static void add_locked(void *ctx, const char *db, const char *table)
+static void add_locked(void *trx, const char *db, const char *table)
 {
-    struct locked_keys *keys = ctx;
-    const struct ls_piece parts[] = {{db, strlen(db)}, {table, strlen(table)}};
+    const struct ls_piece names[] = {{db, strlen(db)}, {table, strlen(table)}};
 
-    if (keys->rc != LS_OK ||
-        (strcmp(db, "mysql") == 0 && strcmp(table, "wsrep_streaming_log") == 0)) {
-        return;
+    if (strcmp(db, "mysql") != 0 || strcmp(table, "wsrep_streaming_log") != 0) {
+        ls_trx_add_key(trx, names, 2, LS_KEY_SHARED, names);
     }
-    keys->rc = ls_table_keys_add(keys->trx, parts);
 }
 
-enum ls_rc ls_fragment_add_locked(struct ls_trx *trx)
+void ls_fragment_add_locked(struct ls_trx *trx)
 {
-    struct locked_keys keys = {trx, LS_OK};
-
     /* Not the current connection: the server certifies all but the last fragment on another. */
-    ls_table_locks_each_of(trx->session, add_locked, &keys);
-    return keys.rc;
+    ls_table_locks_each_of(trx->session, add_locked, trx);
 }
 
 void ls_fragment_pass(struct ls_provider *p, struct ls_trx *trx)

@@ -11,13 +11,11 @@
 
 struct ls_provider;
 
-/* Whether the cluster takes this fragment: WSREP_OK, or what certify must return. */
-wsrep_status_t ls_fragment_check(struct ls_provider *p, uint32_t flags);
 /* Gives a fragment a key for each table and routine that its connection has locked. DDL on those
  * rolls the stream back here, and may do so on other nodes, so it must fail certification. The
  * server's own keys lack the tables that were only read, and the children of foreign keys. A row's
  * keys can also leave with an earlier fragment than its event. */
-enum ls_rc ls_fragment_add_locked(struct ls_trx *trx);
+void ls_fragment_add_locked(struct ls_trx *trx);
 /* Passes the seqno of a DROPPED fragment, which the server never takes through the commit order. */
 void ls_fragment_pass(struct ls_provider *p, struct ls_trx *trx);
 /* The part of release that settles a fragment's seqno. True: the transaction goes on, and keeps

@@ -1,12 +1,12 @@
 /* Takes a fragment's tables from its session's metadata locks, and its scans from its events. */
 #include "plugin/provider/client/keyless.h"
 
+#include "plugin/provider/client/writes.h"
 #include "plugin/provider/mariadb/server/locks/lock_holders.h"
 #include "plugin/provider/mariadb/server/locks/table_locks.h"
 #include "plugin/provider/mariadb/server/schema/table_traits.h"
 #include "plugin/provider/node/node.h"
 
-#include "plugin/binlog/table_use.h"
 #include "wsrep/base/alloc.h"
 #include "wsrep/base/logger.h"
 
@@ -55,9 +55,9 @@ static bool has_remote_stream(const struct tables *all, const struct table *t)
 }
 
 /* The lock counts too, because the rows that a foreign key changes have no events. */
-static enum ls_table_use use_of(struct ls_piece events, const struct table *t)
+static enum ls_table_use use_of(const struct ls_named_table *named, const struct table *t)
 {
-    enum ls_table_use use = ls_table_use_of(events, t->db, t->name);
+    const enum ls_table_use use = named != NULL ? named->use : LS_USE_READS;
 
     return use == LS_USE_READS && t->may_write ? LS_USE_WRITES : use;
 }
@@ -72,19 +72,6 @@ static bool has_primary_key(const struct ls_piece names[2])
            ls_table_has(&traits, LS_TRAIT_PRIMARY_KEY);
 }
 
-static void add_key(struct ls_trx *trx, const struct ls_piece parts[LS_STREAM_KEY_DEPTH],
-                    enum ls_table_use use)
-{
-    size_t position = ls_ws_key_count(trx->builder);
-
-    trx->append_rc = ls_ws_add_key(trx->builder, parts, LS_STREAM_KEY_DEPTH,
-                                   use == LS_USE_SCANS ? LS_KEY_EXCLUSIVE : LS_KEY_REFERENCE);
-    if (ls_ws_key_count(trx->builder) > position) {
-        ls_key_names_add(&trx->key_names, position,
-                         &(struct ls_key_name){.schema = parts[0], .table = parts[1]});
-    }
-}
-
 static void log_conflict(const struct table *t)
 {
     ls_info("A streamed transaction is rolled back with error 1213: another open stream writes "
@@ -93,7 +80,8 @@ static void log_conflict(const struct table *t)
             t->db, t->name);
 }
 
-bool ls_keyless_may_send(struct ls_provider *p, struct ls_trx *trx, bool commits)
+bool ls_keyless_may_send(struct ls_provider *p, struct ls_trx *trx, const struct ls_writes *w,
+                         bool commits)
 {
     const int64_t applied = ls_monitor_position(&p->apply_order); /* before the locks are read */
     struct tables all = {.session = trx->session};
@@ -109,7 +97,7 @@ bool ls_keyless_may_send(struct ls_provider *p, struct ls_trx *trx, bool commits
             {t->db, strlen(t->db)}, {t->name, strlen(t->name)}, {"", 0}, {"", 0}};
         enum ls_table_use use = t->is_remote || has_primary_key(parts)
                                     ? LS_USE_READS
-                                    : use_of(ls_ws_ordered_data(trx->builder), t);
+                                    : use_of(ls_writes_find(w, parts), t);
 
         if (use == LS_USE_READS || (use == LS_USE_WRITES && commits)) {
             continue;
@@ -118,7 +106,8 @@ bool ls_keyless_may_send(struct ls_provider *p, struct ls_trx *trx, bool commits
             (use != LS_USE_SCANS || !has_remote_stream(&all, t)) &&
             ls_stream_tables_acquire(&p->streams.tables, trx->id, parts, use == LS_USE_SCANS);
         if (may_send) {
-            add_key(trx, parts, use);
+            ls_trx_add_key(trx, parts, LS_STREAM_KEY_DEPTH,
+                           use == LS_USE_SCANS ? LS_KEY_EXCLUSIVE : LS_KEY_REFERENCE, parts);
             trx->scan_seen = use == LS_USE_SCANS ? applied : trx->scan_seen;
         } else {
             log_conflict(t);

@@ -17,9 +17,11 @@
 
 struct ls_provider;
 struct ls_trx;
+struct ls_writes;
 
 /* Call it before each fragment is sent. Adds those keys, and sets trx->append_rc if that fails.
  * False: the transaction must be rolled back. */
-bool ls_keyless_may_send(struct ls_provider *p, struct ls_trx *trx, bool commits);
+bool ls_keyless_may_send(struct ls_provider *p, struct ls_trx *trx, const struct ls_writes *w,
+                         bool commits);
 
 #endif

@@ -84,7 +84,8 @@ static void note_write(struct ls_trx *trx, const struct ls_table_traits *traits)
     }
 }
 
-static enum ls_rc add_row(struct ls_provider *p, struct ls_trx *trx, struct ls_row_key *key)
+static enum ls_rc add_row(struct ls_provider *p, struct ls_trx *trx, struct ls_row_key *key,
+                          bool *is_refused)
 {
     const uint8_t index_number = *(const uint8_t *)key->parts[ROW].data;
     struct ls_table_traits traits;
@@ -96,7 +97,8 @@ static enum ls_rc add_row(struct ls_provider *p, struct ls_trx *trx, struct ls_r
     }
     if (key->type >= LS_KEY_UPDATE) {
         if (ls_table_has(&traits, LS_TRAIT_BY_TRANSACTION) && refuses_unlogged()) {
-            return LS_E_INTERRUPTED;
+            *is_refused = true;
+            return LS_OK;
         }
         if (!ls_trx_rows_have_table(&trx->rows, traits.name)) {
             trx->may_repeat_ids |= ls_generated_ids_may_repeat(key->parts);
@@ -112,7 +114,7 @@ static enum ls_rc add_row(struct ls_provider *p, struct ls_trx *trx, struct ls_r
 }
 
 enum ls_rc ls_row_keys_add(struct ls_provider *p, struct ls_trx *trx, const wsrep_key_t *key,
-                           enum ls_key_type type)
+                           enum ls_key_type type, bool *is_refused)
 {
     const size_t count = ls_server_has_tables() ? key->key_parts_num : 0;
     struct ls_row_key row = {.type = type};
@@ -127,18 +129,13 @@ enum ls_rc ls_row_keys_add(struct ls_provider *p, struct ls_trx *trx, const wsre
     }
     if (count == PARTS && row.parts[ROW].len > 0 &&
         !ls_generated_ids_note_key(row.parts, &trx->id_tables)) {
-        return add_row(p, trx, &row);
+        return add_row(p, trx, &row, is_refused);
     }
     if (count == ROW) {
         note_table(p, trx, row.parts);
     }
     return ls_submit_add_keys(trx->builder, key, 1, type);
 }
-
-struct hashes {
-    struct ls_trx *trx;
-    enum ls_rc rc;
-};
 
 /* The numbers of the table's first `most` indexes USING HASH; returns how many there are. */
 static size_t find_hashed(const struct ls_piece table[2], uint8_t *numbers, size_t most)
@@ -167,32 +164,22 @@ static size_t count_hashed(void *ctx, const struct ls_piece table[2])
 }
 
 /* The key begins with its index's number, like the server's. */
-static void add_hash(void *ctx, const struct ls_piece table[2], size_t key, const uint8_t *hash)
+static void add_hash(void *trx, const struct ls_piece table[2], size_t key, const uint8_t *hash)
 {
-    struct hashes *h = ctx;
     uint8_t numbers[LS_INDEXES_MAX], row[1 + LS_ROW_HASH_SIZE];
     struct ls_piece parts[PARTS] = {table[SCHEMA], table[TABLE], {row, sizeof(row)}};
-    const size_t position = ls_ws_key_count(h->trx->builder);
 
-    if (h->rc != LS_OK || find_hashed(table, numbers, key + 1) <= key) {
-        return;
-    }
-    row[0] = numbers[key];
-    memcpy(row + 1, hash, LS_ROW_HASH_SIZE);
-    h->rc = ls_ws_add_key(h->trx->builder, parts, PARTS, LS_KEY_EXCLUSIVE);
-    if (ls_ws_key_count(h->trx->builder) > position) {
-        ls_key_names_add(&h->trx->key_names, position,
-                         &(struct ls_key_name){parts[SCHEMA], parts[TABLE], parts[ROW]});
+    if (find_hashed(table, numbers, key + 1) > key) {
+        row[0] = numbers[key];
+        memcpy(row + 1, hash, LS_ROW_HASH_SIZE);
+        ls_trx_add_key(trx, parts, PARTS, LS_KEY_EXCLUSIVE, table);
     }
 }
 
-enum ls_rc ls_row_keys_add_hashes(struct ls_trx *trx)
+void ls_row_keys_add_hashes(struct ls_trx *trx)
 {
-    struct hashes h = {trx, LS_OK};
-
     if (trx->rows.has_hashed) {
         ls_row_hashes_each(ls_ws_ordered_data(trx->builder),
-                           &(struct ls_row_hash_visitor){count_hashed, add_hash, &h});
+                           &(struct ls_row_hash_visitor){count_hashed, add_hash, trx});
     }
-    return h.rc;
 }

@@ -12,13 +12,13 @@
 struct ls_provider;
 struct ls_trx;
 
-/* Adds the write-set's keys for one key that the server has passed. Returns LS_E_INTERRUPTED, with
- * the client's error set, if the server would not replicate this change. */
+/* Adds the write-set's keys for one key that the server has passed. Sets *is_refused and the
+ * client's error instead if the server would not replicate this change. */
 enum ls_rc ls_row_keys_add(struct ls_provider *p, struct ls_trx *trx, const wsrep_key_t *key,
-                           enum ls_key_type type);
+                           enum ls_key_type type, bool *is_refused);
 
 /* Adds the rows' keys for unique indexes USING HASH. Call it when the write-set has all its
  * rows. */
-enum ls_rc ls_row_keys_add_hashes(struct ls_trx *trx);
+void ls_row_keys_add_hashes(struct ls_trx *trx);
 
 #endif

@@ -1,6 +1,7 @@
 /* Takes a table's relatives from the list of foreign keys. */
 #include "plugin/provider/client/stream_keys.h"
 
+#include "plugin/provider/client/writes.h"
 #include "plugin/provider/mariadb/server/schema/foreign_keys.h"
 #include "plugin/provider/mariadb/server/schema/table_traits.h"
 #include "plugin/provider/node/node.h"
@@ -15,39 +16,14 @@
  * often. */
 #define PRESENCE_NODES 16
 
-struct ls_stream_keys ls_stream_keys_begin(struct ls_provider *p, struct ls_trx *trx,
-                                           uint32_t flags)
-{
-    struct ls_stream_keys k = {.trx = trx, .is_open = (flags & LS_WS_TRX_END) == 0};
-
-    if (k.is_open) {
-        ls_mutex_lock(&p->lock);
-        k.node = (uint8_t)((unsigned)ls_config_index_of(&p->cluster.config, &p->cluster.self) %
-                           PRESENCE_NODES);
-        ls_mutex_unlock(&p->lock);
-    }
-    return k;
-}
-
-/* names: for the report of a conflict; NULL: they are not at hand. */
-static void add_key(struct ls_stream_keys *k, const struct ls_piece *parts, size_t count,
-                    enum ls_key_type type, const struct ls_piece *names)
-{
-    const size_t position = ls_ws_key_count(k->trx->builder);
-
-    if (k->rc == LS_OK) {
-        k->rc = ls_ws_add_key(k->trx->builder, parts, count, type);
-    }
-    if (ls_ws_key_count(k->trx->builder) > position) {
-        ls_key_names_add(&k->trx->key_names, position,
-                         names != NULL
-                             ? &(struct ls_key_name){.schema = names[0], .table = names[1]}
-                             : &(struct ls_key_name){0});
-    }
-}
+struct keys {
+    struct ls_trx *trx;
+    bool is_open;
+    uint8_t node; /* the number in its presence keys */
+};
 
 /* Its only part begins with a byte that no schema's name has. */
-static void add_presence_key(struct ls_stream_keys *k, uint64_t table, uint8_t node,
+static void add_presence_key(const struct keys *k, uint64_t table, uint8_t node,
                              enum ls_key_type type, const struct ls_piece *names)
 {
     uint8_t bytes[2 + sizeof(table)];
@@ -56,11 +32,10 @@ static void add_presence_key(struct ls_stream_keys *k, uint64_t table, uint8_t n
     ls_put_u8(&w, UINT8_MAX);
     ls_put_u8(&w, node);
     ls_put_u64(&w, table);
-    add_key(k, &(struct ls_piece){bytes, sizeof(bytes)}, 1, type, names);
+    ls_trx_add_key(k->trx, &(struct ls_piece){bytes, sizeof(bytes)}, 1, type, names);
 }
 
-static void look_for_presence(struct ls_stream_keys *k, uint64_t table,
-                              const struct ls_piece *names)
+static void look_for_presence(const struct keys *k, uint64_t table, const struct ls_piece *names)
 {
     for (uint8_t node = 0; node < PRESENCE_NODES; node++) {
         add_presence_key(k, table, node, LS_KEY_SHARED, names);
@@ -68,9 +43,9 @@ static void look_for_presence(struct ls_stream_keys *k, uint64_t table,
 }
 
 /* For tables that cannot be named: a key without parts conflicts with every write-set. */
-static void exclude_all(struct ls_stream_keys *k)
+static void exclude_all(const struct keys *k)
 {
-    add_key(k, NULL, 0, LS_KEY_EXCLUSIVE, NULL);
+    ls_trx_add_key(k->trx, NULL, 0, LS_KEY_EXCLUSIVE, NULL);
 }
 
 static bool find_names(uint64_t table, struct ls_fk_table *found, struct ls_piece names[2])
@@ -83,7 +58,7 @@ static bool find_names(uint64_t table, struct ls_fk_table *found, struct ls_piec
     return true;
 }
 
-static void exclude_parents(struct ls_stream_keys *k, uint64_t child)
+static void exclude_parents(const struct keys *k, uint64_t child)
 {
     struct ls_fk_table found;
     struct ls_piece names[2];
@@ -94,7 +69,7 @@ static void exclude_parents(struct ls_stream_keys *k, uint64_t child)
     for (size_t i = 0; are_known && i < count; i++) {
         are_known = find_names(parents[i], &found, names);
         if (are_known) {
-            add_key(k, names, 2, LS_KEY_EXCLUSIVE, names);
+            ls_trx_add_key(k->trx, names, 2, LS_KEY_EXCLUSIVE, names);
         }
     }
     if (!are_known) {
@@ -103,11 +78,11 @@ static void exclude_parents(struct ls_stream_keys *k, uint64_t child)
     free(parents);
 }
 
-static void add_for_fragment(struct ls_stream_keys *k, const struct ls_piece names[2],
+static void add_for_fragment(const struct keys *k, const struct ls_piece names[2],
                              const struct ls_table_traits *table, struct ls_stream_needs needs)
 {
     if (needs.excludes_table) {
-        add_key(k, names, 2, LS_KEY_EXCLUSIVE, names);
+        ls_trx_add_key(k->trx, names, 2, LS_KEY_EXCLUSIVE, names);
     }
     if (needs.excludes_parents) {
         exclude_parents(k, table->name);
@@ -118,7 +93,7 @@ static void add_for_fragment(struct ls_stream_keys *k, const struct ls_piece nam
 }
 
 /* A stream that has added a child holds a lock on its parent. */
-static void look_for_children(struct ls_stream_keys *k, uint64_t parent)
+static void look_for_children(const struct keys *k, uint64_t parent)
 {
     uint64_t *children = NULL;
     size_t count = 0;
@@ -132,21 +107,7 @@ static void look_for_children(struct ls_stream_keys *k, uint64_t parent)
     free(children);
 }
 
-void ls_stream_keys_add(struct ls_stream_keys *k, const struct ls_piece names[2],
-                        const struct ls_table_traits *table, const struct ls_table_write *write)
-{
-    if (k->is_open) {
-        add_for_fragment(k, names, table, ls_stream_needs_of(table, write));
-    }
-    if (write->text_keys == LS_TEXT_KEYS_CUT) {
-        look_for_presence(k, table->name, names);
-        if (!table->links.known || table->links.from_children != LS_LINK_NONE) {
-            look_for_children(k, table->name);
-        }
-    }
-}
-
-static void add_for_cascade(struct ls_stream_keys *k, uint64_t name, bool changes_referenced)
+static void add_for_cascade(const struct keys *k, uint64_t name, bool changes_referenced)
 {
     struct ls_fk_table found;
     struct ls_piece names[2];
@@ -167,7 +128,7 @@ static void add_for_cascade(struct ls_stream_keys *k, uint64_t name, bool change
     }
 }
 
-void ls_stream_keys_add_cascades(struct ls_stream_keys *k, bool changes_referenced)
+static void add_for_cascades(const struct keys *k, bool changes_referenced)
 {
     const struct ls_trx_rows *rows = &k->trx->rows;
 
@@ -180,5 +141,32 @@ void ls_stream_keys_add_cascades(struct ls_stream_keys *k, bool changes_referenc
         if (is_reached) {
             add_for_cascade(k, rows->tables[i], changes_referenced);
         }
+    }
+}
+
+void ls_stream_keys_add(struct ls_provider *p, struct ls_trx *trx, const struct ls_writes *w,
+                        bool is_open)
+{
+    struct keys k = {.trx = trx, .is_open = is_open};
+
+    if (is_open) {
+        ls_mutex_lock(&p->lock);
+        k.node = (uint8_t)((unsigned)ls_config_index_of(&p->cluster.config, &p->cluster.self) %
+                           PRESENCE_NODES);
+        ls_mutex_unlock(&p->lock);
+    }
+    for (const struct ls_named_table *t = w->tables; t != NULL; t = t->next) {
+        const struct ls_table_links *links = &t->traits.links;
+
+        add_for_fragment(&k, t->names, &t->traits, t->needs);
+        if (t->has_cut_text) {
+            look_for_presence(&k, t->traits.name, t->names);
+            if (!links->known || links->from_children != LS_LINK_NONE) {
+                look_for_children(&k, t->traits.name);
+            }
+        }
+    }
+    if (w->has_cascades) {
+        add_for_cascades(&k, w->changes_referenced);
     }
 }

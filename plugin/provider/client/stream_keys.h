@@ -9,26 +9,15 @@
 #ifndef LS_PROVIDER_CLIENT_STREAM_KEYS_H
 #define LS_PROVIDER_CLIENT_STREAM_KEYS_H
 
-#include "certification/order/order.h"
-#include "wsrep/base/error.h"
+#include <stdbool.h>
 
 struct ls_provider;
 struct ls_trx;
+struct ls_writes;
 
-struct ls_stream_keys {
-    struct ls_trx *trx;
-    bool is_open; /* the write-set is a fragment, and more will follow */
-    uint8_t node; /* the number in its presence keys */
-    enum ls_rc rc;
-};
-
-/* Returns the state for adding these keys to one write-set, which has these flags. */
-struct ls_stream_keys ls_stream_keys_begin(struct ls_provider *p, struct ls_trx *trx,
-                                           uint32_t flags);
-/* Adds the keys for a row event on the table with this schema and name. */
-void ls_stream_keys_add(struct ls_stream_keys *k, const struct ls_piece names[2],
-                        const struct ls_table_traits *table, const struct ls_table_write *write);
-/* Adds the keys for the tables that cascades may have written, which have no events. */
-void ls_stream_keys_add_cascades(struct ls_stream_keys *k, bool changes_referenced);
+/* Adds these keys for a write-set's row events, and for the tables that its cascades may have
+ * written. is_open: it is a fragment, and more will follow. */
+void ls_stream_keys_add(struct ls_provider *p, struct ls_trx *trx, const struct ls_writes *w,
+                        bool is_open);
 
 #endif

@@ -17,6 +17,7 @@
 #include "certification/index/index.h"
 #include "plugin/binlog/events.h"
 #include "plugin/binlog/unlogged.h"
+#include "wsrep/base/assert.h"
 #include "wsrep/os/clock.h"
 
 #include <string.h>
@@ -215,6 +216,8 @@ static void prepare(struct ls_provider *p, struct ls_trx *trx, uint32_t flags, u
 
     _Static_assert(LS_WS_PIECES <= sizeof(trx->sub.pieces) / sizeof(trx->sub.pieces[0]),
                    "an encoded write-set fits into a submission");
+    /* A write-set with a key or an event missing would commit other rows on the other nodes. */
+    LS_ASSERT(trx->append_rc == LS_OK && !trx->has_met_replica);
     flag_unlogged(trx, flags);
     trx->flags = flags;
     trx->provider = p;

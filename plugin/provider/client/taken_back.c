@@ -114,27 +114,24 @@ static uint64_t savepoint_after(const struct ls_query *q, const char *head)
 
 /* An applier's storage engine has no part in a savepoint from before the first row. A rollback to
  * it makes the applier forget the stream, whose fragments then stay, and fails a replay. */
-static bool returns_before_first_row(struct ls_trx *trx)
+bool ls_taken_back_returns_before_first(struct ls_trx *trx, const struct ls_binlog_event *e)
 {
-    const struct ls_piece data = ls_ws_ordered_data(trx->builder);
-    struct ls_reader events = ls_reader_init(data.data, data.len);
-    struct ls_binlog_event e;
     struct ls_query q;
-    bool returns = false;
 
-    while ((!trx->has_sent_row || trx->early_savepoints != 0) && ls_events_next(&events, &e)) {
-        trx->has_sent_row |= ls_event_has_rows(e.type);
-        if (ls_events_query(&e, &q)) {
-            const uint64_t set = savepoint_after(&q, "SAVEPOINT ");
-
-            trx->early_savepoints =
-                trx->has_sent_row ? trx->early_savepoints & ~set : trx->early_savepoints | set;
-            returns |= trx->has_sent_row &&
-                       (savepoint_after(&q, "ROLLBACK TO ") & trx->early_savepoints) != 0;
-            free(q.inflated);
-        }
+    if (trx->session == NULL || (trx->has_sent_row && trx->early_savepoints == 0)) {
+        return false;
     }
-    return returns;
+    trx->has_sent_row |= ls_event_has_rows(e->type);
+    if (!ls_events_query(e, &q)) {
+        return false;
+    }
+    const uint64_t set = savepoint_after(&q, "SAVEPOINT ");
+    const uint64_t target = savepoint_after(&q, "ROLLBACK TO ");
+
+    free(q.inflated);
+    trx->early_savepoints =
+        trx->has_sent_row ? trx->early_savepoints & ~set : trx->early_savepoints | set;
+    return trx->has_sent_row && (target & trx->early_savepoints) != 0;
 }
 
 bool ls_taken_back_may_send(struct ls_trx *trx)
@@ -144,27 +141,6 @@ bool ls_taken_back_may_send(struct ls_trx *trx)
     if (!keeps_sent_rows(trx, &size)) {
         return false;
     }
-    if (trx->session != NULL && returns_before_first_row(trx)) {
-        ls_info(
-            "The stream of transaction %llu is rolled back: the other nodes cannot roll back to "
-            "a savepoint from before its first write",
-            (unsigned long long)trx->id);
-        return false;
-    }
     trx->sent_size = size;
     return true;
-}
-
-bool ls_taken_back_is_whole(const struct ls_trx *trx)
-{
-    const struct ls_piece data = ls_ws_ordered_data(trx->builder);
-
-    if (trx->session == NULL || ls_events_are_whole(data.data, data.len)) {
-        return true;
-    }
-    ls_info(
-        "Transaction %llu is rolled back: the server has cut its row events in the wrong place, "
-        "after a failed statement or ROLLBACK TO SAVEPOINT in a stream",
-        (unsigned long long)trx->id);
-    return false;
 }

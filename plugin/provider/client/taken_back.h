@@ -8,6 +8,7 @@
 
 #include <stdbool.h>
 
+struct ls_binlog_event;
 struct ls_provider;
 
 /* Has each rollback of a statement checked, from the first call until the stop. */
@@ -23,9 +24,8 @@ void ls_taken_back_note_key(struct ls_trx *trx);
  * Otherwise the whole cache counts as sent. */
 bool ls_taken_back_may_send(struct ls_trx *trx);
 
-/* Before each write-set of a server: whether its data are whole events. The server reads them from
- * the offset of its last fragment, also if its cache was emptied since. No node could apply that.
- */
-bool ls_taken_back_is_whole(const struct ls_trx *trx);
+/* For each event of a stream, in order: whether it rolls back to a savepoint from before the
+ * stream's first row. The transaction must then be rolled back. */
+bool ls_taken_back_returns_before_first(struct ls_trx *trx, const struct ls_binlog_event *e);
 
 #endif

@@ -105,6 +105,7 @@ void ls_trx_decide(struct ls_trx *trx, bool pass, int64_t seqno, int64_t depends
 {
     LS_ASSERT(seqno > 0);
     LS_ASSERT(trx->seqno == LS_SEQNO_UNDEFINED);
+    LS_ASSERT(!pass || depends_on < seqno); /* else it would wait for itself */
     trx->seqno = seqno;
     trx->depends_on = pass ? depends_on : LS_SEQNO_UNDEFINED;
     trx->index = index;
@@ -158,6 +159,24 @@ void ls_trx_rows_add_table(struct ls_trx_rows *rows, uint64_t name)
         rows->tables = ls_resize(rows->tables, (rows->table_count + step) * sizeof(name));
     }
     rows->tables[rows->table_count++] = name;
+}
+
+void ls_trx_add_key(struct ls_trx *trx, const struct ls_piece *parts, size_t count,
+                    enum ls_key_type type, const struct ls_piece *table)
+{
+    const size_t position = ls_ws_key_count(trx->builder);
+    struct ls_key_name name = {0};
+
+    if (trx->append_rc == LS_OK) {
+        trx->append_rc = ls_ws_add_key(trx->builder, parts, count, type);
+    }
+    if (ls_ws_key_count(trx->builder) == position) {
+        return;
+    }
+    if (table != NULL) {
+        name = (struct ls_key_name){table[0], table[1], count == 3 ? parts[2] : name.row};
+    }
+    ls_key_names_add(&trx->key_names, position, &name);
 }
 
 static void forget_rows(struct ls_trx_rows *rows)

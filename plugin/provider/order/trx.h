@@ -81,7 +81,7 @@ enum ls_handle_kind {
 struct ls_trx_rows {
     uint64_t *tables; /* the names of those with a written row, also by a cascade */
     size_t table_count;
-    struct ls_fill_set removed; /* owned by client/ordering.c */
+    struct ls_fill_set removed; /* owned by client/writes.c */
     bool has_secondary_reference;
     bool has_hashed;
     struct ls_statement_time *times; /* owned by client/cascade_times.c */
@@ -118,7 +118,8 @@ struct ls_trx {
     bool fenced;                /* owned by ddl/origin/table_fence.c, like the next */
     int64_t fence_seen;
     bool lost_fragments;  /* a TOI statement has aborted it, so the server has removed them */
-    enum ls_rc append_rc; /* first failure of append_key or append_data: certify must fail */
+    bool has_met_replica; /* this node was one when the server passed events, which are left out */
+    enum ls_rc append_rc; /* the first failure to add a key or data to `builder` */
     uint32_t flags;       /* enum ls_ws_flag, as sent */
     struct ls_ws_builder *builder;
     struct ls_key_names key_names;
@@ -157,6 +158,12 @@ struct ls_trx {
 };
 
 const char *ls_trx_state_name(enum ls_trx_state s);
+
+/* Adds a key to the write-set, unless append_rc is set, and sets that if it fails. table: its
+ * schema and name, for the report of a conflict; NULL: they are not at hand. The last of three
+ * parts names the row. */
+void ls_trx_add_key(struct ls_trx *trx, const struct ls_piece *parts, size_t count,
+                    enum ls_key_type type, const struct ls_piece *table);
 
 /* One move of the state machine; asserts that the drawing has it. The lock is held. */
 void ls_trx_move(struct ls_trx *trx, enum ls_trx_state to);

@@ -2,7 +2,6 @@
 #include "plugin/provider/transparent/client/unshared.h"
 
 #include "plugin/provider/client/context.h"
-#include "plugin/provider/client/table_keys.h"
 #include "plugin/provider/mariadb/server/abi/server.h"
 #include "plugin/provider/mariadb/server/schema/table_traits.h"
 #include "plugin/provider/mariadb/server/session/statement_session.h"
@@ -74,12 +73,14 @@ void ls_unshared_note_key(struct ls_provider *p, struct ls_trx *trx, const wsrep
 }
 
 /* A draw from a cache passes no key, but its statement has a table map for the sequence. */
+void ls_unshared_note_map(struct ls_trx *trx, const struct ls_piece name[2])
+{
+    trx->has_drawn_unreserved |= refuses_sequences() && is_sequence(name);
+}
+
 const char *ls_unshared_sequence_refusal(const struct ls_trx *trx)
 {
-    const bool has_drawn = trx->has_drawn_unreserved ||
-                           (refuses_sequences() && ls_table_keys_any_mapped(trx, is_sequence));
-
-    return has_drawn ? sequence_refusal : NULL;
+    return trx->has_drawn_unreserved ? sequence_refusal : NULL;
 }
 
 const char *ls_unshared_ids_refusal(struct ls_provider *p, const struct ls_trx *trx)

@@ -18,6 +18,9 @@ void ls_unshared_note_write(struct ls_provider *p, struct ls_trx *trx,
 /* Fails the statement if this is a sequence's key, and has the cache that it has filled dropped. */
 void ls_unshared_note_key(struct ls_provider *p, struct ls_trx *trx, const wsrep_key_t *key);
 
+/* Notes a table that has a table map in the transaction's events. */
+void ls_unshared_note_map(struct ls_trx *trx, const struct ls_piece name[2]);
+
 /* Returns why a transaction that has used a sequence must not commit. NULL: it may. */
 const char *ls_unshared_sequence_refusal(const struct ls_trx *trx);
 

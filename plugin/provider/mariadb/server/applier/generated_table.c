@@ -122,17 +122,6 @@ static bool is_printed_whole(const struct definition *d)
            ls_frm_read_values(db, table, is_printable);
 }
 
-bool ls_generated_table_is_in(struct ls_piece events)
-{
-    struct definition d;
-
-    if (!find_table(events, &d)) {
-        return false;
-    }
-    free(d.query.inflated);
-    return true;
-}
-
 const char *ls_generated_table_correct(void *events, size_t size)
 {
     const char *error = NULL;

@@ -8,10 +8,8 @@
 
 #include <stdbool.h>
 
-/* Whether these events of a transaction have the definition of a CREATE TABLE ... SELECT. */
-bool ls_generated_table_is_in(struct ls_piece events);
-/* Corrects the session in that event, in place. Returns the client's error if appliers would still
- * get another table, else NULL. */
+/* Corrects the session in the event of a CREATE TABLE ... SELECT, in place, if the transaction has
+ * one. Returns the client's error if appliers would still get another table, else NULL. */
 const char *ls_generated_table_correct(void *events, size_t size);
 
 /* Checks the temporary model in the events of a CREATE TABLE ... LIKE. Returns the client's error
