@@ -54,7 +54,9 @@ class Script:
         self.origin = 0
 
     def table(self, rows: int = 3) -> str:
+        """The origin writes its first row before the episode, so that the model knows that row."""
         name = f"t{next(self.numbers)}"
+        self.case.steps.append(self.sql(f"UPDATE {name} SET tag = 1 WHERE n = 1", effects=[[name, 1, 1]]))
         self.case.setup.append(f"CREATE TABLE {name} {COLUMNS} SELECT seq AS n, 0 AS tag FROM seq_1_to_{rows}")
         return name
 
