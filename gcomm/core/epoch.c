@@ -146,9 +146,12 @@ static bool is_twin(const struct ls_core *c, const struct peer *p)
            !has_admitted(&c->old, p);
 }
 
+/* A leader also hears peers that follow another one, so only its lease counts. */
 static bool has_live_leader(struct ls_core *c)
 {
-    return c->role == LS_ROLE_LEADER ? core_lease_is_followed(c) : core_election_has_leader(c);
+    return c->role == LS_ROLE_LEADER
+               ? core_lease_is_followed(c) && c->now_us - c->lease.backed_us < c->params.quiet_us
+               : core_election_has_leader(c);
 }
 
 /* It outlasts this node's primary component, which may only have lost its leader. */
@@ -238,8 +241,7 @@ static bool is_split_brain(struct ls_core *c, const struct peer *p)
 {
     struct epoch mine = epoch_of(&c->latest);
 
-    if (c->role != LS_ROLE_LEADER || !core_is_primary(c) || !p->up || !p->epoch_known ||
-        !p->primary) {
+    if (!core_is_primary(c) || !p->up || !p->epoch_known || !p->primary) {
         return false;
     }
     if (same_epoch(&p->epoch, &mine)) {
@@ -262,6 +264,9 @@ static void log_split_brain(struct ls_core *c, const struct peer *p)
 {
     struct epoch mine = epoch_of(&c->latest);
 
+    if (c->role != LS_ROLE_LEADER) {
+        return; /* a follower only shows it in its status */
+    }
     if (!core_epoch_is_other_cluster(c, p)) {
         core_log(c, LS_LOGGER_ERROR,
                  "Split brain: node %s is in another primary component of this cluster (epoch "

@@ -116,7 +116,6 @@ static bool is_copy(const struct ls_start_evidence *ev)
     struct changes c = changes_of(ev);
 
     if (((ev->files.alone || ev->bootstrap) && c.count >= 2) ||
-        (ev->files.alone && is_transplanted(ev)) ||
         (c.renamed && c.moved && has_name_of_other(ev))) {
         return true;
     }
@@ -543,8 +542,14 @@ static void complete(const struct ls_start_evidence *ev, struct ls_start_plan *p
                           : "joins as a new member the cluster that wsrep_cluster_address leads "
                             "to. If no such cluster runs, bootstrap the node that stopped last, "
                             "with galera_new_cluster");
+    } else if (!logless && plan->action != LS_START_NEW_MEMBER && is_transplanted(ev)) {
+        /* With the member's id, a copy could vote a second time beside its original. */
+        plan->transplanted = true;
+        start_plan_set(plan, LS_START_NEW_MEMBER, LS_WHY_COPY, LS_LOGGER_INFO,
+                       "This data directory was last used at another address and on another "
+                       "machine, so it may be a copy. This node keeps the data and the write-set "
+                       "log, and has no vote until it is in a primary component, as a new member");
     }
-    plan->transplanted = !logless && plan->action != LS_START_NEW_MEMBER && is_transplanted(ev);
 }
 
 void ls_start_decide(const struct ls_start_evidence *ev, struct ls_start_plan *plan)

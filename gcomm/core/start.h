@@ -137,7 +137,7 @@ struct ls_start_plan {
     struct ls_uuid keeps;    /* it joins no cluster with another state UUID (rule 35); zero: any */
     bool new_history;        /* a bootstrap would make a new cluster state UUID */
     bool fresh;        /* it has no grastate.dat, and no file shows that it was in a cluster */
-    bool transplanted; /* it has a member's id, but is on another machine (rule 16) */
+    bool transplanted; /* NEW_MEMBER: the file keeps the old id until an admission (rule 16) */
     bool remembers;    /* the members and addresses in the log count (rule 34) */
     bool renews_id;    /* SST: it has no log and no vote, and may share its id with a copy */
     bool in_place;     /* this is the member of the identity file, and no copy of it */

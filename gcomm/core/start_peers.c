@@ -39,7 +39,6 @@ void ls_start_peers_init(struct ls_start_peers *s, const struct ls_start_evidenc
     *s = (struct ls_start_peers){
         .self = *self,
         .remembers = plan->remembers,
-        .transplanted = plan->transplanted,
         .falls_back = plan->in_place && !plan->remembers && !ev->bootstrap,
         .group = ev->files.member_group,
         .epoch_id = ev->files.member_epoch,
@@ -108,19 +107,6 @@ static bool vouches(const struct ls_start_peers *s, const struct ls_start_scene 
                          ls_uuid_equal(&p->group, &config->group));
 }
 
-/* Whether the peer is surely no copy that was made together with this node (rule 16). */
-static bool is_rooted(const struct ls_config *config, const struct ls_start_peer *p)
-{
-    const struct ls_member *m = ls_config_find(config, &p->id);
-    bool rooted = p->primary || (m != NULL && strcmp(m->addr, p->addr) == 0);
-
-    for (uint32_t i = 0; i < config->missing_count; i++) {
-        rooted = rooted || (ls_uuid_equal(&config->missing[i].id, &p->id) &&
-                            strcmp(config->missing[i].addr, p->addr) == 0);
-    }
-    return rooted;
-}
-
 /* A cluster's name proves nothing, and neither does its state UUID, which a bootstrapped copy
  * keeps. An epoch's id is random. */
 bool ls_start_peers_leads_to(const struct ls_start_peers *s, const struct ls_start_scene *now,
@@ -129,9 +115,6 @@ bool ls_start_peers_leads_to(const struct ls_start_peers *s, const struct ls_sta
     const struct ls_config *c = now->config;
     bool leads = vouches(s, now, peer);
 
-    if (s->transplanted && !s->welcomed && !is_rooted(c, peer)) {
-        return false;
-    }
     if (s->remembers || s->welcomed) {
         leads = leads || (c->count > 0 ? is_in_epoch(peer, &c->group, &c->epoch_id)
                                        : is_in_epoch(peer, &s->group, &s->epoch_id));

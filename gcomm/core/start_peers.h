@@ -36,7 +36,6 @@ struct ls_start_peers {
     struct ls_uuid self;
     bool remembers;                 /* this node and the members in its log count */
     bool falls_back;                /* they will, unless the list leads to another cluster */
-    bool transplanted;              /* see ls_start_plan */
     struct ls_uuid group, epoch_id; /* of the identity file at the start */
     struct {
         struct ls_uuid id;

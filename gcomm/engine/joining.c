@@ -348,9 +348,11 @@ void engine_joining_welcomed(struct ls_engine *e, const struct ls_config *config
     ls_start_peers_welcomed(&e->joining.rule, config, joined_index);
     bool early = e->opt.params.commit_early != 0;
 
-    /* The database is now proven, or marked for an SST. */
-    if (e->identity.ahead.term != 0 || e->identity.commits_early != early) {
+    /* The database is now proven, or marked for an SST, and the member id is final. */
+    if (e->identity.ahead.term != 0 || e->identity.commits_early != early ||
+        !ls_uuid_is_zero(&e->identity.stored_id)) {
         ls_mutex_lock(&e->identity_mutex);
+        e->identity.stored_id = ls_uuid_zero;
         e->identity.ahead = (struct ls_ahead){0};
         e->identity.commits_early = early;
         ls_mutex_unlock(&e->identity_mutex);
@@ -367,6 +369,20 @@ static void note_times(struct ls_engine *e)
         j->tried_us = e->now_us;
     }
     j->open_us = e->open ? e->now_us : j->open_us;
+}
+
+/* A process that is primary without this component's admission must not keep out the member whose
+ * id it has. */
+static void note_twins(struct ls_engine *e)
+{
+    for (size_t i = 0; i < e->peer_count; i++) {
+        const struct engine_peer *p = &e->peers[i];
+        const struct ls_member *m = ls_config_find(current_config(e), &p->id);
+
+        ls_net_set_gives_way(e->net, &p->id,
+                             e->open && p->primary &&
+                                 (m == NULL || m->incarnation != p->incarnation));
+    }
 }
 
 /* Until the log ends in members that count, the next start must find the files as foreign as this
@@ -475,6 +491,7 @@ void engine_joining_tick(struct ls_engine *e)
     if (!e->left && (!j->settled || e->now_us >= j->update_us)) {
         j->update_us = e->now_us + UPDATE_US;
         settle(e);
+        note_twins(e);
     }
     if (!e->left && e->now_us >= j->tell_us) {
         j->tell_us = e->now_us + TELL_US;

@@ -291,14 +291,13 @@ static bool is_renewed(const struct ls_engine *e, const struct ls_config *config
 static void log_advice(const struct ls_engine *e, const struct line *missing,
                        const struct line *renewed)
 {
-    if (engine_joining_is_wary(e) && e->plan.transplanted && missing->len > 0) {
+    if (!ls_uuid_is_zero(&e->identity.stored_id)) {
         ls_info(
-            "These files were last used at another address and on another machine, and may be a "
-            "copy. So this node votes only with a member in wsrep_cluster_address that has not "
-            "moved, or is primary. If all nodes have moved and the former machines are off, %s",
+            "This node is on another machine, and joins only a primary component that "
+            "wsrep_cluster_address leads to. If there is none, and the former machines are off, %s",
             e->opt.no_data ? "start the database nodes first"
-                           : "run 'lockstepctl move' on each. Or stop the node with the highest "
-                             "seqno, and run 'lockstepctl recover' there");
+                           : "run 'lockstepctl move' on each node that has moved. Or stop the node "
+                             "with the highest seqno, and run 'lockstepctl recover' there");
         return;
     }
     if (engine_joining_is_wary(e) && !e->joining.rule.falls_back && missing->len > 0) {
@@ -450,10 +449,9 @@ static void note_absent(struct ls_engine *e, const struct ls_config *config,
         line_add(missing, m->name, m->addr, "");
     } else {
         line_add(missing, m->name, p->addr,
-                 !engine_joining_ignores(e, &p->id) ? ", connected but silent: see its error log"
-                 : e->plan.transplanted && p->listed
-                     ? ", connected, but it has moved too"
-                     : ", connected, but wsrep_cluster_address does not lead to it");
+                 engine_joining_ignores(e, &p->id)
+                     ? ", connected, but wsrep_cluster_address does not lead to it"
+                     : ", connected but silent: see its error log");
     }
 }
 

@@ -180,8 +180,11 @@ static enum ls_rc carry_out(struct ls_engine *e, struct ls_error *err)
     if (e->plan.action == LS_START_NEW_LOG) {
         return drop_log(e, err);
     }
-    if (e->plan.renews_id ||
-        (e->plan.action == LS_START_NEW_MEMBER && e->plan.reason == LS_WHY_COPY)) {
+    if (e->plan.transplanted) {
+        e->identity.stored_id = e->identity.id;
+        e->identity.id = new_member_id();
+    } else if (e->plan.renews_id ||
+               (e->plan.action == LS_START_NEW_MEMBER && e->plan.reason == LS_WHY_COPY)) {
         e->identity.id = new_member_id();
         e->identity.vote = ls_uuid_zero;
     } else if (e->plan.action == LS_START_NEW_MEMBER) {

@@ -103,6 +103,7 @@ static void get_ahead(struct ls_reader *r, struct ls_ahead *a)
 static void slot_encode(const struct ls_identity *id, uint64_t sequence, uint8_t buf[SLOT_BYTES])
 {
     struct ls_writer w = ls_writer_init(buf, SLOT_BYTES);
+    const struct ls_uuid *member = ls_uuid_is_zero(&id->stored_id) ? &id->id : &id->stored_id;
     uint16_t format = id->raised_to != 0 ? (uint16_t)(id->raised_to - 1) : FORMAT_LOWEST;
 
     memset(buf, 0, SLOT_BYTES);
@@ -112,7 +113,7 @@ static void slot_encode(const struct ls_identity *id, uint64_t sequence, uint8_t
     ls_put_u16(&w, format);
     ls_put_u32(&w, 0);
     ls_put_u64(&w, sequence);
-    ls_put_bytes(&w, id->id.b, sizeof(id->id.b));
+    ls_put_bytes(&w, member->b, sizeof(member->b));
     ls_put_u64(&w, id->incarnation);
     ls_put_u64(&w, id->term);
     ls_put_bytes(&w, id->vote.b, sizeof(id->vote.b));

@@ -13,8 +13,9 @@
 #include <stdint.h>
 
 struct ls_identity {
-    struct ls_uuid id;    /* member uuid, the voter id */
-    uint64_t incarnation; /* rises with each start of the process */
+    struct ls_uuid id;        /* member uuid, the voter id */
+    struct ls_uuid stored_id; /* if it is not zero, it is written in place of `id` */
+    uint64_t incarnation;     /* rises with each start of the process */
     uint64_t term;
     struct ls_uuid vote;  /* in this term; zero: none */
     struct ls_uuid group; /* cluster state UUID; zero: none yet */

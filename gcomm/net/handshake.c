@@ -342,7 +342,7 @@ static void bring_up(struct conn *c)
     p->main = c;
     p->instance = c->instance;
     p->incarnation = c->incarnation;
-    p->reconnecting = false;
+    p->reconnecting = p->gives_way = false;
     p->probe = 0;
     snprintf(p->name, sizeof(p->name), "%s", c->name);
     snprintf(p->dial, sizeof(p->dial), "%s", c->dial);
@@ -441,6 +441,9 @@ void ls_handshake_pong(struct conn *c, uint64_t value)
 
     if (p->main != c || p->probe == 0 || value != p->probe) {
         return;
+    }
+    if (p->gives_way && parked != NULL && parked->instance != c->instance) {
+        return; /* the probe expires, and the parked connection takes over */
     }
     p->probe = 0;
     if (parked == NULL) {

@@ -149,6 +149,7 @@ struct peer {
     char dial[LS_TCP_ADDR_SIZE]; /* as in struct conn */
     char shown[LS_ADDR_SIZE];
     bool member;
+    bool gives_way; /* see ls_net_set_gives_way() */
     /* peer_down was reported, and the reconnect has not ended yet. If it fails, peer_down is called
      * again with `unreachable` (rule 13). Meanwhile the peer and the endpoint of `dial` are kept,
      * and that endpoint is dialled even if no source names it. */

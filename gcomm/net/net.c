@@ -505,6 +505,15 @@ uint8_t ls_net_peer_version(struct ls_net *net, const struct ls_uuid *peer)
     return p != NULL && p->main != NULL ? p->main->version : 0;
 }
 
+void ls_net_set_gives_way(struct ls_net *net, const struct ls_uuid *peer, bool gives_way)
+{
+    struct peer *p = ls_peer_find(net, peer);
+
+    if (p != NULL) {
+        p->gives_way = gives_way;
+    }
+}
+
 void ls_net_drop(struct ls_net *net, const struct ls_uuid *peer, const char *why)
 {
     struct peer *p = ls_peer_find(net, peer);

@@ -221,6 +221,8 @@ bool ls_net_get_link(struct ls_net *net, const struct ls_uuid *peer, struct ls_n
 /* Returns the version agreed with a peer, or 0 if it is not connected. */
 uint8_t ls_net_peer_version(struct ls_net *net, const struct ls_uuid *peer);
 
+/* The connected process is probably the copy, so a later one with its UUID replaces it. */
+void ls_net_set_gives_way(struct ls_net *net, const struct ls_uuid *peer, bool gives_way);
 /* Closes the connections of a peer that was removed or broke the protocol; peer_down follows. For 1
  * s no new connection is made in either direction, because the cause may return with it. */
 void ls_net_drop(struct ls_net *net, const struct ls_uuid *peer, const char *why);

@@ -41,6 +41,12 @@ clone_volume() {
 
 mark_safe() { sed -i 's/^safe_to_bootstrap:.*/safe_to_bootstrap: 1/' "$(data_of "$1")/grastate.dat"; }
 
+# write_zero_grastate NODE: as on a node that was voted out, and then marked safe.
+write_zero_grastate() {
+    printf 'uuid: 00000000-0000-0000-0000-000000000000\nseqno: -1\nsafe_to_bootstrap: 1\n' >"$(data_of "$1")/grastate.dat" &&
+        server_owns "$(data_of "$1")/grastate.dat"
+}
+
 waits() { log_adds "$1" "waiting for a primary component" || node_is_synced "$1"; }
 
 # joins_with_discard NODE: starts it, and again with log.discard if it asks for that.

@@ -5,10 +5,6 @@ test_begin
 must cluster_start 1
 on() { PATH=$(server_path) "$(ctl_program)" --defaults-file="$(node_dir 1)/my.cnf" "$@" </dev/null; }
 must sql 1 "CREATE DATABASE t; CREATE TABLE t.a (i INT PRIMARY KEY); INSERT INTO t.a VALUES (1)"
-# A cluster that was bootstrapped from an empty node replaces no data anyway.
-must node_stop 1
-rm "$(node_dir 1)"/data/lockstep*
-must node_start 1 --wsrep-new-cluster
 must sql 1 "CREATE DATABASE other"
 must exits_with 0 on --user=app --socket="$(node_dir 1)/sock" backup "$LS_WORK/archive"
 mkdir "$(node_dir 2)"
@@ -19,9 +15,14 @@ must exits_with 0 on restore "$LS_WORK/archive" --datadir "$(node_dir 2)/data" -
 must sql 1 "DROP TABLE t.a"
 
 node_launch 2
-expect "it refuses to join" wait_until 60 log_says 2 "was restored from the cluster that it is about to join"
+expect "it keeps its data" wait_until 60 log_says 2 "Not joining node .* it is in another cluster"
+node_kill 2
+must mv "$(node_dir 2)/data/grastate.dat" "$LS_WORK"
+node_launch 2
+expect "even without grastate.dat it refuses to join" wait_until 60 log_says 2 "was restored from the cluster that it is about to join"
 expect "and exits" wait_until 30 eval "! node_alive 2"
 node_kill 2
+must mv "$LS_WORK/grastate.dat" "$(node_dir 2)/data"
 expect "the old cluster is as before" cluster_wait_size 1 1
 expect "the copy can be bootstrapped beside it" node_start 2 --wsrep-new-cluster
 expect_same "with its data" 1 "$(sql 2 "SELECT i FROM t.a")"

@@ -84,9 +84,10 @@ must on 2 rm /etc/mysql/mariadb.conf.d/55-own.cnf
 
 for i in 1 2 "$third"; do must machine_kill "$i"; done
 for i in 1 2 "$third"; do must host_boot "$i" && must readdress "$i" "11$i"; done
+for i in 1 2 "$third"; do must in_space "$i" ip link set eth0 address "02:00:00:00:01:0$i"; done
 on 1 lockstepctl move --yes --peer "${LS_HOST[2]}" >"$LS_WORK/move.out" 2>&1 </dev/null &
 first=$!
-expect "after an outage all move, each with one peer" runs 0 2 move --yes --peer "${LS_HOST[1]}"
+expect "after an outage all move to other machines, each with one peer" runs 0 2 move --yes --peer "${LS_HOST[1]}"
 expect "  the first too" wait $first
 expect "  and the third" runs 0 "$third" move --yes --peer "${LS_HOST[1]}"
 expect "the cluster is healthy again" turns_healthy 2

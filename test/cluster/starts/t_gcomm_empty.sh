@@ -15,7 +15,7 @@ founds_none() {
     expect "$1: it founds no cluster" ends_within 60 1
     expect "$1: it says whose there is, and what to do" log_says 1 \
         "from this empty node: node[23] at .* list it in wsrep_cluster_address and start without --wsrep-new-cluster"
-    expect "$1: and how to insist" log_says 1 "lockstepctl recover --force"
+    expect "$1: and how to make another cluster" log_says 1 "For a separate cluster, set another wsrep_cluster_name"
     expect "$1: it said what it waits for" log_says 1 "This node is empty. Before bootstrapping.* listening"
 }
 must node_stop 1
@@ -27,15 +27,18 @@ must load_grows l
 founds_none "beside load"
 load_stop l
 
-# A person who insists says so.
+# safe_to_bootstrap changes nothing, and another name does.
 log_forget 1
 must node_wipe 1
 empty_address
 printf '# GALERA saved state\nversion: 2.1\nuuid:    00000000-0000-0000-0000-000000000000\nseqno:   -1\nsafe_to_bootstrap: 1\n' \
     >"$(node_dir 1)/data/grastate.dat"
 server_owns "$(node_dir 1)/data/grastate.dat"
-must node_start 1
-expect_different "with safe_to_bootstrap: 1 it founds one" "$uuid" "$(status 1 wsrep_cluster_state_uuid)"
+node_launch 1
+expect "with safe_to_bootstrap: 1 it exits too" ends_within 60 1
+node_kill 1
+must node_start 1 --wsrep-cluster-name=separate
+expect_different "under another name it bootstraps" "$uuid" "$(status 1 wsrep_cluster_state_uuid)"
 
 # What the message says is the way in, and where nobody lives gcomm:// founds a cluster as ever.
 log_forget 1

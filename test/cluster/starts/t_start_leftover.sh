@@ -22,7 +22,7 @@ must sql 3 "DELETE FROM t.k"
 
 log_mark 1
 node_launch 1
-has_met_it() { log_adds 1 "Not joining node3 .* has no node at that address any more" || node_is_synced 1; }
+has_met_it() { log_adds 1 "Not joining node .* it is in another cluster" || node_is_synced 1; }
 must wait_until 90 has_met_it
 expect "node1 does not join it" runs_unsynced 1
 must node_start 2

@@ -7,7 +7,7 @@ for n in 1 2 3; do
     must node_prepare $n
 done
 must node_start 1 --wsrep-new-cluster
-# An empty server that is told to found what is there already refuses; a person who insists says so.
+# An empty server that is told to found what is there already refuses, unless it does not find it.
 node_launch 2 --wsrep-new-cluster
 expect "an empty server does not found a second cluster beside a living one" ends_within 60 2
 expect "and says who has it" log_says 2 "from this empty node: node1 at .* start without --wsrep-new-cluster"
@@ -15,10 +15,9 @@ node_kill 2
 node_launch 2 --wsrep-new-cluster
 expect "nor when it is started again" ends_within 60 2
 node_kill 2
-printf '# GALERA saved state\nversion: 2.1\nuuid:    00000000-0000-0000-0000-000000000000\nseqno:   -1\nsafe_to_bootstrap: 1\n' \
-    >"$(node_dir 2)/data/grastate.dat"
-server_owns "$(node_dir 2)/data/grastate.dat"
+must node_stop 1
 must node_start 2 --wsrep-new-cluster
+must node_start 1 --wsrep-new-cluster
 must keys_table 1 t.k
 must sql 2 "CREATE DATABASE u; CREATE TABLE u.k (k VARCHAR(40) PRIMARY KEY)"
 kill -STOP "$(node_pid 1)"

@@ -155,8 +155,11 @@ static void carry_out(struct machine *m)
         v->ahead_seqno = m->plan.position.seqno;
     }
     v->rebooted = false;
-    if (m->plan.action == LS_START_NEW_LOG || m->plan.action == LS_START_NEW_MEMBER ||
-        m->plan.renews_id) {
+    if (m->plan.transplanted) {
+        v->stored_id = v->disk.id;
+        v->disk.id = ls_uuid_generate(&m->world->rng);
+    } else if (m->plan.action == LS_START_NEW_LOG || m->plan.action == LS_START_NEW_MEMBER ||
+               m->plan.renews_id) {
         v->disk.id = ls_uuid_generate(&m->world->rng);
         v->disk.vote = ls_uuid_zero;
     }
@@ -259,6 +262,10 @@ void machine_start(struct machine *m, bool bootstrap)
 
     if (m->core != NULL) {
         return;
+    }
+    if (!ls_uuid_is_zero(&m->v.stored_id)) {
+        m->v.disk.id = m->v.stored_id;
+        m->v.stored_id = ls_uuid_zero;
     }
     decide(m, bootstrap);
     m->permit = nowhere;

@@ -46,7 +46,7 @@ static bool come_up(const struct day *d, unsigned set, int steps)
 
         for (int i = 0; i < MACHINES; i++) {
             const struct machine *m = &d->w->machines[i];
-            up = up && ((set >> i & 1) == 0 || (is_up(m) && process_is_voter(m)));
+            up = up && ((set >> i & 1) == 0 || (is_up(m) && process_is_voter(m, m)));
         }
         if (up || steps-- == 0) {
             return up;
@@ -146,7 +146,7 @@ static void start_wrongly(struct day *d)
 
 /* ---- the other nodes ---- */
 
-/* Each leaves a primary component behind, so it must find that again. */
+/* A node that has left a primary component behind must find that again. */
 static void restart_in_turn(const struct day *d, const struct ls_uuid *epoch)
 {
     for (uint64_t i = 0, count = 2 + draw(d, 2); i < count; i++) {
@@ -154,6 +154,10 @@ static void restart_in_turn(const struct day *d, const struct ls_uuid *epoch)
 
         sites_trace(m, "--- restarts");
         process_stop(m);
+        const struct machine *other = d->others[1 - i % 2];
+        if (!is_up(other) || process_is_voter(m, other)) {
+            return; /* the victim was still a voter, so the quorum is lost */
+        }
         work(d, draw(d, 3));
         machine_start(m, false);
         if (!come_up(d, bit(m), PATIENCE_STEPS) ||
@@ -220,10 +224,12 @@ static void play_copies(const struct day *d)
         clone_disk(d, m, d->others[i]);
         m->name = d->others[i]->name;
         m->list = OWN_LIST | copies;
-        if (claimed) {
-            operators_move(m);
-        }
         machine_start(m, false);
+        if (claimed) {
+            process_kill(m);
+            operators_move(m);
+            machine_start(m, false);
+        }
     }
     bool up = come_up(d, copies, claimed ? PATIENCE_STEPS : 2 * WAIT_STEPS);
     if (up != claimed) {
@@ -236,6 +242,7 @@ static void play_copies(const struct day *d)
     restart_anyhow(d);
     d->w->rivals = 0;
     for (int i = NODES; i < MACHINES; i++) {
+        process_stop(&d->w->machines[i]); /* it may have joined */
         empty_disk(&d->w->machines[i]);
     }
 }
@@ -270,6 +277,12 @@ static void start_all(const struct day *d)
     }
 }
 
+/* A node that has exited has named commits that only it has, and an operator must choose. */
+static bool all_run(const struct day *d)
+{
+    return d->victim->core != NULL && d->others[0]->core != NULL && d->others[1]->core != NULL;
+}
+
 void mistakes_play(struct sites *w)
 {
     struct day d = {.w = w};
@@ -301,6 +314,9 @@ void mistakes_play(struct sites *w)
         recover(&d);
         start_all(&d);
         w->recoveries++;
+        if (!come_up(&d, OWN_LIST, PATIENCE_STEPS) && all_run(&d)) {
+            sites_fail(w, "returns: a node waits after a recovery");
+        }
     }
     work(&d, 1);
     operators_end(w);

@@ -41,11 +41,11 @@ const struct ls_config *process_config(const struct machine *m)
     return st.config;
 }
 
-bool process_is_voter(const struct machine *m)
+bool process_is_voter(const struct machine *m, const struct machine *at)
 {
     struct ls_core_status st;
 
-    ls_core_get_status(m->core, &st);
+    ls_core_get_status(at->core, &st);
     const struct ls_member *me = ls_config_find(st.old, &m->v.disk.id);
     return me != NULL && me->role == LS_MEMBER_VOTER;
 }
@@ -241,6 +241,7 @@ static void welcome(struct machine *m, const struct ls_action *a)
     m->reported = m->v.clean = m->v.zeroed = false;
     m->v.unsafe = m->world->mistakes && c->count > 1;
     m->v.saved = LS_SAVED_OURS;
+    m->v.stored_id = ls_uuid_zero;
     m->v.ahead = (struct ls_ahead){0};
     sites_trace(m, "is admitted at seqno %lld of %s, %s", (long long)m->joined.seqno,
                 LS_UUID_STR(&c->group), m->has_data ? "with its data" : "and needs an SST");
@@ -387,7 +388,8 @@ static void receive_sst(struct machine *m)
 
     for (uint32_t i = 0; i < c->count && !m->has_data; i++) {
         const struct machine *donor = peer_by_id(m, &c->members[i].id);
-        if (donor != NULL && donor->has_data && donor->open && donor->reported &&
+        if (donor != NULL && donor->v.disk.incarnation == c->members[i].incarnation &&
+            donor->has_data && donor->open && donor->reported &&
             ls_uuid_equal(&process_config(donor)->epoch_id, &c->epoch_id) &&
             donor->v.disk.db.seqno >= m->joined.seqno) {
             m->v.disk.db = donor->v.disk.db;

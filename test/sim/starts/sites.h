@@ -42,6 +42,7 @@ struct volume {
     struct ls_disk disk; /* log, member id, vote, and the database */
     struct ls_uuid member_group, member_epoch;
     uint64_t epoch;
+    struct ls_uuid stored_id; /* see ls_identity */
     struct ls_start_home home;
     struct ls_start_met met;
     int64_t paused_seqno, refused_seqno, ahead_seqno;
@@ -130,7 +131,8 @@ void process_kill(struct machine *m);
 void process_stop(struct machine *m);
 void process_write(struct machine *m);
 const struct ls_config *process_config(const struct machine *m);
-bool process_is_voter(const struct machine *m);
+/* By the committed configuration of `at`, which runs. */
+bool process_is_voter(const struct machine *m, const struct machine *at);
 /* By epoch, then by term and index. */
 bool process_has_newer_log(const struct machine *m, const struct machine *than);
 void sites_run(struct sites *w, int64_t duration_us);

@@ -387,6 +387,54 @@ static void test_own_component_goes_first(void **state)
     assert_true(ls_start_peers_may_ask(&home, &now, &p[0]));
 }
 
+static struct ls_start_plan decide_again(const struct ls_start_evidence *ev)
+{
+    struct ls_start_plan plan;
+
+    ls_start_decide(ev, &plan);
+    return plan;
+}
+
+static bool is_transplanted(unsigned t, uint64_t hardware, bool container)
+{
+    struct ls_start_evidence ev;
+
+    (void)decide(t, &ev);
+    ev.files.home.hardware = 1;
+    ev.home.hardware = hardware;
+    ev.container = container;
+    return decide_again(&ev).transplanted;
+}
+
+static void test_other_machines(void **state)
+{
+    (void)state;
+    assert_true(is_transplanted(MOVED | RELISTED, 2, false));
+    assert_true(is_transplanted(MOVED | COPIED, 2, true));
+    assert_false(is_transplanted(MOVED | RELISTED | COPIED, 1, false)); /* only a new address */
+    assert_false(is_transplanted(RELISTED | COPIED, 2, false));         /* a name that follows it */
+    assert_false(is_transplanted(MOVED, 2, false));                     /* a pod with its volume */
+    assert_false(is_transplanted(MOVED | RELISTED, 2, true));
+}
+
+static void test_kept_history(void **state)
+{
+    struct ls_start_evidence ev;
+    struct ls_start_plan plan = decide(NO_GRASTATE, &ev);
+
+    (void)state;
+    assert_true(ls_uuid_is_zero(&plan.keeps));
+    plan = decide(NO_POSITION | LEFT, &ev);
+    assert_true(ls_uuid_is_zero(&plan.keeps));
+    plan = decide(NO_POSITION, &ev); /* its vote protects the commits in its log */
+    assert_true(ls_uuid_equal(&plan.keeps, &ours));
+    plan = decide(UNAPPLIED | PERMITTED, &ev);
+    assert_true(ls_uuid_is_zero(&plan.keeps));
+    ev.permit.seqno--;
+    plan = decide_again(&ev);
+    assert_true(ls_uuid_equal(&plan.keeps, &ours));
+}
+
 static bool dials_member(unsigned t, const struct ls_start_peer *listed, bool tried)
 {
     struct ls_start_peers s = peers_of(t);
@@ -588,6 +636,8 @@ int main(void)
         cmocka_unit_test(test_in_place),
         cmocka_unit_test(test_never_admitted),
         cmocka_unit_test(test_own_component_goes_first),
+        cmocka_unit_test(test_other_machines),
+        cmocka_unit_test(test_kept_history),
         cmocka_unit_test(test_the_list_goes_first),
         cmocka_unit_test(test_taken_over),
         cmocka_unit_test(test_rebuilt),

@@ -400,7 +400,11 @@ static void print_advice(const struct recovery *r)
 {
     const json_t *missing = json_object_get(r->report, "missing");
 
-    if (json_array_size(r->survivors) > 1) {
+    if (!ls_ctl_json_true(r->source, "usable")) {
+        ls_ctl_say(LS_CTL_WARN, "A node without a position begins a new cluster, which no node "
+                                "joins with its old data. Remove grastate.dat on each other node "
+                                "before you start it: its data will be lost.");
+    } else if (json_array_size(r->survivors) > 1) {
         ls_ctl_say(LS_CTL_PLAIN, "Start the other survivors normally. Those that are running or "
                                  "waiting join by themselves.");
     }
