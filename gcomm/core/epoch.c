@@ -142,8 +142,7 @@ static bool has_admitted(const struct ls_config *config, const struct peer *p)
 static bool is_twin(const struct ls_core *c, const struct peer *p)
 {
     return p->epoch_known && p->primary && ls_uuid_equal(&p->epoch.id, &c->latest.epoch_id) &&
-           !ls_uuid_equal(&p->id, &c->leader_id) && !has_admitted(&c->latest, p) &&
-           !has_admitted(&c->old, p);
+           !has_admitted(&c->latest, p) && !has_admitted(&c->old, p);
 }
 
 /* A leader also hears peers that follow another one, so only its lease counts. */
@@ -171,8 +170,8 @@ bool core_epoch_ignores_copy(struct ls_core *c, struct peer *p, const struct ls_
     /* A removed member, which may think that it is primary, still gets its answers. */
     bool leads = m->type == LS_MSG_APPEND && m->term >= c->term;
     bool deposes = leads || (m->type == LS_MSG_NACK && m->term > c->term);
-    if (!(deposes || m->type == LS_MSG_REFUSE) || !is_twin(c, p) ||
-        (deposes && !has_live_leader(c))) {
+    bool displaces = deposes && !ls_uuid_equal(&p->id, &c->leader_id) && has_live_leader(c);
+    if (!(displaces || m->type == LS_MSG_REFUSE) || !is_twin(c, p)) {
         return false;
     }
     p->twin = p->twin || leads;

@@ -443,7 +443,8 @@ void ls_handshake_pong(struct conn *c, uint64_t value)
         return;
     }
     if (p->gives_way && parked != NULL && parked->instance != c->instance) {
-        return; /* the probe expires, and the parked connection takes over */
+        p->probe_deadline_us = ls_clock_us(); /* so the parked connection takes over */
+        return;
     }
     p->probe = 0;
     if (parked == NULL) {
