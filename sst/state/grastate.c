@@ -241,8 +241,8 @@ struct ls_uuid ls_grastate_history(const struct ls_grastate *saved, const struct
         return given->uuid;
     }
     if (given != NULL && given->seqno >= 0 && !ls_uuid_is_zero(&given->uuid) &&
-        !ls_uuid_equal(&given->uuid, file)) {
-        return ls_uuid_zero;
+        !ls_uuid_is_zero(file)) {
+        return given->uuid;
     }
     return *file;
 }

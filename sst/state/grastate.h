@@ -121,8 +121,8 @@ void ls_saved_state_mark_replaced(struct ls_saved_state *s);
 struct ls_gtid ls_grastate_start_position(const struct ls_grastate *saved,
                                           const struct ls_gtid *given);
 
-/* The cluster state UUID of the data at start, with or without a position. Zero if there is none,
- * or the file and the storage engine contradict each other. */
+/* The cluster state UUID of the data at start, with or without a position. Zero if the file
+ * names none. If the storage engine contradicts the file, it is the storage engine's. */
 struct ls_uuid ls_grastate_history(const struct ls_grastate *saved, const struct ls_gtid *given);
 
 /* Whether there is an interrupted DDL: the process crashed during a TOI statement. The database is

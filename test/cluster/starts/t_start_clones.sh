@@ -27,6 +27,7 @@ restart_in_turn() {
         sleep 4
         expect "node3 takes writes without node$i" write 3 "without-$i-$RANDOM" 1
         expect "node$i returns" node_start "$i"
+        expect "and replaces its copy's connection" wait_until 30 log_adds 3 "connection established to .*//$(node_host "$i"):"
     done
 }
 

@@ -436,6 +436,8 @@ static void test_statement(void **state)
     assert_true(ls_grastate_has_interrupted_ddl(&found.state, &given));
     assert_int_equal(ls_grastate_start_position(&found.state, &given).seqno, -1);
     given.uuid.b[0] ^= 1; /* another history */
+    const struct ls_uuid history = ls_grastate_history(&found.state, &given);
+    assert_true(ls_uuid_equal(&history, &given.uuid));
     assert_false(ls_grastate_has_interrupted_ddl(&found.state, &given));
     assert_int_equal(ls_grastate_start_position(&found.state, &given).seqno, -1);
     assert_false(ls_grastate_has_interrupted_ddl(&found.state, NULL));
