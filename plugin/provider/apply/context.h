@@ -2,7 +2,6 @@
 #ifndef LS_PROVIDER_APPLY_CONTEXT_H
 #define LS_PROVIDER_APPLY_CONTEXT_H
 
-#include "plugin/provider/apply/failure_rule.h"
 #include "plugin/provider/apply/hidden_rows.h"
 #include "plugin/provider/apply/snapshots.h"
 #include "plugin/provider/ddl/rules/outcomes.h"
@@ -25,13 +24,11 @@ struct ls_voting {
     bool failed;      /* `own` is this node's error; else it is not applied yet, or had none */
     uint64_t own;
     struct ls_uuid writer; /* the origin of the rows that failed here, unless it was restarted */
-    struct ls_uuid origin; /* of any write-set that failed here */
-    uint64_t incarnation;  /* of its process */
-    struct ls_own_outcome outcome;
-    bool asks;       /* this node has started the vote, and needs a result */
-    uint32_t visits; /* how often ls_votes_ask_again() has visited it */
-    bool awaited;    /* a thread waits for the result */
-    bool answered;   /* this node's vote may be on its way to the log */
+    struct ls_ballot_origin origin; /* of any write-set that failed here */
+    bool asks;                      /* this node has started the vote, and needs a result */
+    uint32_t visits;                /* how often ls_votes_ask_again() has visited it */
+    bool awaited;                   /* a thread waits for the result */
+    bool answered;                  /* this node's vote may be on its way to the log */
     bool decided;
     uint64_t result;
     uint64_t result_index; /* the log index of the result */

@@ -44,8 +44,9 @@ static enum ls_failure_step without_answer(const struct ls_own_outcome *own,
                : LS_STEP_LEAVE;
 }
 
-/* Two different errors of the data show different data, although neither has changed anything. A
- * shortage stops each node's rows at another place, so there equal errors prove nothing. */
+/* Two different errors of rows show different data. Those of a statement need not, and the
+ * comparison of definitions tells. A shortage stops each node's rows at another place, so there
+ * equal errors prove nothing. */
 static enum ls_failure_step after_failure(const struct ls_own_outcome *own,
                                           const struct ls_others *others)
 {
@@ -53,7 +54,7 @@ static enum ls_failure_step after_failure(const struct ls_own_outcome *own,
         return LS_STEP_ACCEPT;
     }
     if (own->trace == LS_TRACE_NONE && others->is_traceless &&
-        (own->cause != LS_CAUSE_DATA || others->is_local)) {
+        (own->is_statement || own->cause != LS_CAUSE_DATA || others->is_local)) {
         return LS_STEP_ACCEPT;
     }
     /* The statement has done a part of its work there, and must come as far here. */

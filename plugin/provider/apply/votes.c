@@ -143,8 +143,11 @@ static uint64_t own_value(const struct ls_provider *p, const struct ls_voting *v
     }
     if (v->ballot.seqno <= p->apply->votes.before) {
         ls_ballot_get(&v->ballot, &p->apply->votes.by, &value);
-        if (v->decided && ls_vote_failure_of(value).is_local) {
-            value = v->result; /* that member has passed the seqno only in agreement with it */
+        const struct ls_vote_failure named = ls_vote_failure_of(value);
+        if (named.is_local) { /* that member may have tried again without a result */
+            value = LS_VOTE_SUCCESS;
+        } else if (v->decided && named.is_traceless && ls_vote_failure_of(v->result).is_traceless) {
+            value = v->result;
         }
     } else if (was_dropped(&p->apply->votes, v->ballot.seqno)) {
         value = v->decided
@@ -368,51 +371,29 @@ static bool may_overrule(const struct ls_provider *p, const struct ls_voting *ow
     return !atomic_load(&p->state.inconsistent) && ls_ballot_may_overrule(&s, ls_clock_us());
 }
 
-enum origin_state {
-    ORIGIN_AWAITED,
-    ORIGIN_MAY_HAVE_ANSWERED, /* with OK */
-    ORIGIN_HAS_FAILED,
-};
-
-/* An origin that is gone may have acknowledged the write-set. But a mistake in a statement's text
- * must not stall the cluster then, and no error of the system is one. A restarted origin may have
- * lost rows that it had committed, but never a statement. `lock` is held. */
-static enum origin_state origin_state(const struct ls_provider *p, const struct ls_ballot *b,
-                                      const struct ls_uuid *origin, uint64_t incarnation,
-                                      const struct ls_own_outcome *own)
+/* `lock` is held. */
+static struct ls_ballot_origin origin_of(const struct ls_provider *p, const struct ls_failure *f)
 {
-    const struct ls_member *m = ls_config_find(&p->cluster.config, origin);
-    const bool is_restarted = m != NULL && m->incarnation != incarnation;
-    uint64_t value;
-
-    if (own->has_client || b->seqno <= p->settings.vote_upto) {
-        return ORIGIN_HAS_FAILED;
-    }
-    if (ls_ballot_get(b, origin, &value)) {
-        return value != LS_VOTE_SUCCESS && (own->is_statement || !is_restarted)
-                   ? ORIGIN_HAS_FAILED
-                   : ORIGIN_MAY_HAVE_ANSWERED;
-    }
-    if (m != NULL && !is_restarted) {
-        return ORIGIN_AWAITED;
-    }
-    return own->is_statement && !own->is_of_system ? ORIGIN_HAS_FAILED : ORIGIN_MAY_HAVE_ANSWERED;
+    return (struct ls_ballot_origin){.id = f->origin,
+                                     .incarnation = f->incarnation,
+                                     .lacks_ok =
+                                         f->own.has_client || f->seqno <= p->settings.vote_upto,
+                                     .may_be_mistake = f->own.is_statement && !f->own.is_of_system};
 }
 
 /* Only a node on which the write-set has failed knows its origin. `lock` is held. */
 static bool decide_unapplied(const struct ls_provider *p, const struct ls_voting *v, bool late,
                              uint64_t *result)
 {
-    const enum origin_state origin =
-        v->failed ? origin_state(p, &v->ballot, &v->origin, v->incarnation, &v->outcome)
-                  : ORIGIN_AWAITED;
+    const enum ls_origin_state origin =
+        v->failed ? ls_ballot_origin_state(&v->ballot, &p->cluster.config, &v->origin)
+                  : LS_ORIGIN_AWAITED;
     const struct ls_ballot_terms terms = {.late = late,
-                                          .lacks_ok = origin == ORIGIN_HAS_FAILED,
-                                          .majority_suffices = v->outcome.is_statement &&
-                                                               !v->outcome.is_of_system &&
+                                          .lacks_ok = origin == LS_ORIGIN_HAS_FAILED,
+                                          .majority_suffices = v->origin.may_be_mistake &&
                                                                p->settings.vote_policy == 0};
 
-    return origin != ORIGIN_AWAITED &&
+    return origin != LS_ORIGIN_AWAITED &&
            ls_ballot_decide_unapplied(&v->ballot, &p->cluster.config, &terms, result) &&
            (!late || *result == LS_VOTE_SUCCESS || may_overrule(p, v));
 }
@@ -508,12 +489,9 @@ void ls_votes_retract(struct ls_provider *p, const struct ls_entry *e)
     ls_mutex_unlock(&p->lock);
 }
 
-/* Returns the result on a write-set that is not applied yet; success if there is none. */
+/* Returns success if there is no result. */
 static uint64_t result_on(struct ls_provider *p, int64_t seqno)
 {
-    if (atomic_load(&p->apply->votes.next) > seqno) {
-        return LS_VOTE_SUCCESS;
-    }
     ls_mutex_lock(&p->lock);
     const struct ls_voting *v = find(p, seqno);
     const uint64_t result = v != NULL && v->decided ? v->result : LS_VOTE_SUCCESS;
@@ -523,7 +501,7 @@ static uint64_t result_on(struct ls_provider *p, int64_t seqno)
 
 bool ls_votes_failed(struct ls_provider *p, int64_t seqno)
 {
-    return result_on(p, seqno) != LS_VOTE_SUCCESS;
+    return atomic_load(&p->apply->votes.next) <= seqno && result_on(p, seqno) != LS_VOTE_SUCCESS;
 }
 
 bool ls_votes_voided(struct ls_provider *p, int64_t seqno)
@@ -712,13 +690,14 @@ static struct ls_others others_of(struct ls_provider *p, const struct ls_failure
 {
     const struct ls_voting *v = find(p, f->seqno);
     const struct ls_ballot none = {.seqno = f->seqno};
+    const struct ls_ballot_origin origin = origin_of(p, f);
     struct ls_others o = {.take_local = names_failures(p)};
 
     if (v != NULL && v->decided) {
         return describe_result(v->result, f);
     }
-    if (origin_state(p, v != NULL ? &v->ballot : &none, &f->origin, f->incarnation, &f->own) ==
-            ORIGIN_HAS_FAILED &&
+    if (ls_ballot_origin_state(v != NULL ? &v->ballot : &none, &p->cluster.config, &origin) ==
+            LS_ORIGIN_HAS_FAILED &&
         (o.take_local || (v != NULL && ls_clock_us() - v->since_us > LS_VOTE_LATE_US))) {
         o.state = LS_OTHERS_ORIGIN_FAILED;
     }
@@ -749,9 +728,7 @@ static struct ls_voting *note_error(struct ls_provider *p, const struct ls_failu
     v->failed = true;
     v->own = value_of(p, f);
     v->writer = f->own.is_statement || was_restarted(p, f) ? ls_uuid_zero : f->origin;
-    v->origin = f->origin;
-    v->incarnation = f->incarnation;
-    v->outcome = f->own;
+    v->origin = origin_of(p, f);
     return v;
 }
 

@@ -105,7 +105,7 @@ static bool suits(uint64_t vote, uint64_t value)
     const struct ls_vote_failure a = ls_vote_failure_of(vote), b = ls_vote_failure_of(value);
 
     return vote == value || (a.error != 0 && a.error == b.error) ||
-           (a.is_traceless && b.is_traceless && (a.is_local || b.is_local));
+           (a.is_traceless && b.is_traceless);
 }
 
 /* The error of the data with the most votes; of several, the one with the lowest value. *next is
@@ -177,6 +177,23 @@ bool ls_ballot_decide(const struct ls_ballot *b, const struct ls_config *c, uint
     *value = error;
     return !may_be_enough && ((t.awaited == 0 && local == 0) ||
                               (most > success + local + t.awaited && most > next + t.awaited));
+}
+
+enum ls_origin_state ls_ballot_origin_state(const struct ls_ballot *b, const struct ls_config *c,
+                                            const struct ls_ballot_origin *o)
+{
+    const struct ls_member *m = ls_config_find(c, &o->id);
+    uint64_t value;
+
+    if (o->lacks_ok) {
+        return LS_ORIGIN_HAS_FAILED;
+    }
+    if (m == NULL || m->incarnation != o->incarnation) {
+        return o->may_be_mistake ? LS_ORIGIN_HAS_FAILED : LS_ORIGIN_MAY_HAVE_ANSWERED;
+    }
+    return !ls_ballot_get(b, &o->id, &value) ? LS_ORIGIN_AWAITED
+           : value != LS_VOTE_SUCCESS        ? LS_ORIGIN_HAS_FAILED
+                                             : LS_ORIGIN_MAY_HAVE_ANSWERED;
 }
 
 bool ls_ballot_decide_unapplied(const struct ls_ballot *b, const struct ls_config *c,

@@ -46,6 +46,25 @@ uint64_t ls_ballot_dropped_answer(const struct ls_ballot *b, const struct ls_con
 bool ls_ballot_decide(const struct ls_ballot *b, const struct ls_config *c, uint32_t enough,
                       bool late, uint64_t *value);
 
+/* What a node on which a write-set has failed knows of its origin. */
+struct ls_ballot_origin {
+    struct ls_uuid id;
+    uint64_t incarnation;
+    bool lacks_ok;       /* it is this node, or an operator has said so */
+    bool may_be_mistake; /* the error may follow from a statement's text alone */
+};
+
+enum ls_origin_state {
+    LS_ORIGIN_AWAITED,
+    LS_ORIGIN_MAY_HAVE_ANSWERED, /* with OK */
+    LS_ORIGIN_HAS_FAILED,
+};
+
+/* Returns whether a client may have had an OK. A process that is gone may have given one. But a
+ * mistake in a statement must not stall the cluster then. */
+enum ls_origin_state ls_ballot_origin_state(const struct ls_ballot *b, const struct ls_config *c,
+                                            const struct ls_ballot_origin *o);
+
 struct ls_ballot_terms {
     bool late;
     bool lacks_ok;          /* it is known that no client has had an OK */

@@ -31,6 +31,8 @@ static const struct {
     [PLANT_LATE_CANCEL] = {"late-cancel", "cancelled"},
     [PLANT_ORPHAN_BUILD] = {"orphan-build", "orphan"},
     [PLANT_STALE_POSITION] = {"stale-position", "once"},
+    [PLANT_SHORTAGE_VOTES] = {"shortage-votes", "taken-back"},
+    [PLANT_ORIGIN_ASSUMED] = {"origin-assumed", "taken-back"},
 };
 
 static struct world world;

@@ -1,6 +1,6 @@
 /* A cluster that executes TOI statements, above a log that is taken for granted: ls-sim proves
  * that. The nodes run the provider's step function and its other rules (plugin/provider/ddl/rules,
- * order/ballot.c). Every entry has a seqno here, which is its index. */
+ * order/ballot.c, apply/failure_rule.c). Every entry has a seqno here, which is its index. */
 #ifndef LS_TEST_SIM_DDL_MODEL_H
 #define LS_TEST_SIM_DDL_MODEL_H
 
@@ -15,6 +15,8 @@
 #define TICK_US INT64_C(50000)
 #define ERROR_REFUSED 1142
 #define ERROR_LOCAL 1060
+#define ERROR_SHORT 1114
+#define SHORT_ATTEMPTS 2 /* of one process, before a shortage ends */
 
 enum plant {
     PLANT_NONE,
@@ -38,6 +40,8 @@ enum plant {
     PLANT_LATE_CANCEL,     /* the origin finishes a build that the log has cancelled */
     PLANT_ORPHAN_BUILD,    /* no other node cancels the build of an origin that is gone */
     PLANT_STALE_POSITION,  /* a builder that gives up stores its first seqno */
+    PLANT_SHORTAGE_VOTES,  /* a shortage counts against a success */
+    PLANT_ORIGIN_ASSUMED,  /* an origin that is gone counts as having failed */
     PLANTS,
 };
 
@@ -90,8 +94,9 @@ struct entry {
     enum ls_ddl_repeat repeat;
     bool held;
     int victim, stream_owner; /* -1: none */
-    int ticks;                /* of one execution */
-    bool ran_long;            /* its origin said "execute" before it had ended */
+    unsigned short_nodes; /* one bit for each node on which it fails at first, without a trace */
+    int ticks;            /* of one execution */
+    bool ran_long;        /* its origin said "execute" before it had ended */
     bool acknowledged;
     bool may_build;
     bool cancelled; /* a client or an operator was told so */
@@ -118,7 +123,7 @@ struct disk {
 };
 
 /* Where the statement behind `position` is. */
-enum step { IDLE, MARKING, DECIDING, RUNNING, ENDING, VOTING, UNMARKING };
+enum step { IDLE, MARKING, DECIDING, RUNNING, ABSTAINING, ENDING, VOTING, UNMARKING };
 
 /* A table that a node builds outside the order. */
 struct build {
@@ -141,6 +146,7 @@ struct process {
     int64_t replaced; /* the table before */
     bool superseded;
     uint64_t vote[ENTRIES_MAX];
+    uint8_t attempts[ENTRIES_MAX];
     bool voting[ENTRIES_MAX], judged[ENTRIES_MAX], recovery[ENTRIES_MAX];
     struct build builds[ENTRIES_MAX]; /* by the first seqno */
     struct ls_ddls ddls;

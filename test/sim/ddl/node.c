@@ -2,6 +2,8 @@
  * that a fault can come between any two. */
 #include "test/sim/ddl/model.h"
 
+#include "plugin/provider/apply/failure_rule.h"
+
 #include <stdio.h>
 #include <string.h>
 
@@ -237,6 +239,11 @@ static void deliver(struct world *w, struct node *n, int64_t seqno)
     n->disk.known = seqno > n->disk.known ? seqno : n->disk.known;
 }
 
+static bool abstains(uint64_t vote)
+{
+    return ls_vote_failure_of(vote).is_local;
+}
+
 static uint64_t own_vote(const struct node *n, const struct entry *e, int64_t seqno)
 {
     struct ls_uuid by = id_of(n->p.by);
@@ -244,6 +251,7 @@ static uint64_t own_vote(const struct node *n, const struct entry *e, int64_t se
 
     if (seqno <= n->p.inherited) {
         ls_ballot_get(&e->ballot, &by, &said);
+        said = abstains(said) ? LS_VOTE_SUCCESS : said;
     }
     return said;
 }
@@ -261,6 +269,55 @@ static struct ls_ballot_prospects prospects(const struct world *w, const struct 
         s.unproven |= n->p.recovery[seqno] && seqno > n->p.passed && e->origin != n->p.by;
     }
     return s;
+}
+
+static uint64_t vote_of(const struct world *w, unsigned error)
+{
+    return error == ERROR_SHORT && w->plant != PLANT_SHORTAGE_VOTES
+               ? ls_vote_of_failure((struct ls_vote_failure){error, true, true})
+               : error;
+}
+
+static void decide_unapplied(struct world *w, struct node *n, int64_t seqno)
+{
+    const struct entry *e = &w->log[seqno];
+    const struct ls_ballot_prospects s = prospects(w, n, seqno);
+    const struct ls_ballot_origin o = {id_of(e->origin), e->incarnation,
+                                       .lacks_ok = n->p.own && seqno == n->p.passed + 1,
+                                       .may_be_mistake = w->plant == PLANT_ORIGIN_ASSUMED};
+    const enum ls_origin_state origin = ls_ballot_origin_state(&e->ballot, &w->members, &o);
+    const struct ls_ballot_terms terms = {.late = ls_ballot_may_overrule(&s, w->now_us),
+                                          .lacks_ok = origin == LS_ORIGIN_HAS_FAILED};
+    struct entry result = {.type = E_RESULT, .about = seqno};
+
+    if (origin != LS_ORIGIN_AWAITED &&
+        ls_ballot_decide_unapplied(&e->ballot, &w->members, &terms, &result.value)) {
+        submit(w, n, result);
+    }
+}
+
+/* Returns what follows from this node's shortage, or LS_STEP_VOTE while it waits for the result. */
+static enum ls_failure_step step_after_shortage(const struct world *w, const struct node *n,
+                                                int64_t seqno)
+{
+    const struct entry *e = &w->log[seqno];
+    const bool is_decided = e->result != 0 && e->result <= n->p.delivered;
+    const uint64_t result = w->log[e->result].value;
+    const struct ls_own_outcome own = {.cause = LS_CAUSE_LOCAL,
+                                       .is_of_system = true,
+                                       .trace = LS_TRACE_NONE,
+                                       .can_repeat = true,
+                                       .is_statement = true,
+                                       .has_client = n->p.own};
+    const struct ls_others others = {
+        .state = is_decided ? (result == LS_VOTE_SUCCESS ? LS_OTHERS_APPLIED : LS_OTHERS_FAILED)
+                 : is_primary(w, n) ? LS_OTHERS_PENDING
+                                    : LS_OTHERS_CUT_OFF,
+        .is_local = abstains(result),
+        .is_traceless = ls_vote_is_void(result),
+        .take_local = true};
+
+    return ls_failure_rule(&own, &others);
 }
 
 static void overrule(struct world *w, struct node *n, int64_t seqno)
@@ -287,11 +344,16 @@ static void follow_vote(struct world *w, struct node *n, int64_t seqno, bool ans
         if (e->result == 0 && answers && (asks || e->asked_at >= p->view) && draw(w, 4) == 0) {
             submit(w, n,
                    (struct entry){.type = E_VOTE, .about = seqno, .value = value, .asks = asks});
-            if (asks) {
+            if (asks && abstains(value)) {
+                decide_unapplied(w, n, seqno);
+            } else if (asks) {
                 overrule(w, n, seqno);
             }
         }
         return;
+    }
+    if (seqno > p->passed && p->step == ABSTAINING) {
+        return; /* its thread waits for the result */
     }
     bool known = seqno <= p->inherited && e->result <= p->known;
     if (!known && seqno > p->excused && own_vote(n, e, seqno) != w->log[e->result].value) {
@@ -368,9 +430,9 @@ static void conclude(struct world *w, struct node *n, int64_t seqno)
     }
     if (next == LS_NEXT_VOTE && w->plant != PLANT_NO_VOTE) {
         hold(n, seqno);
-        n->p.vote[seqno] = error;
+        n->p.vote[seqno] = vote_of(w, error);
         n->p.voting[seqno] = true;
-        n->p.step = VOTING;
+        n->p.step = n->p.own && abstains(n->p.vote[seqno]) ? ABSTAINING : VOTING;
         return;
     }
     if (next == LS_NEXT_REPORT && w->confirms && w->plant != PLANT_NO_REPORT) {
@@ -387,10 +449,17 @@ static void finish(struct world *w, struct node *n, int64_t seqno)
 
     n->p.ending = (struct ls_ddl_ending){.error = error,
                                          .refused = error == ERROR_REFUSED,
+                                         .incidental = error == ERROR_SHORT,
                                          .change = effect == ABSENT || w->plant == PLANT_TRUST_ERROR
                                                        ? LS_CHANGE_NOTHING
                                                    : effect == DROPPED ? LS_CHANGE_DROPPED
                                                                        : LS_CHANGE_UNKNOWN};
+    if (!n->p.own && abstains(vote_of(w, error))) { /* before the position is stored */
+        n->p.vote[seqno] = vote_of(w, error);
+        n->p.voting[seqno] = true;
+        n->p.step = ABSTAINING;
+        return;
+    }
     if (draw(w, 2) == 0) { /* the position is written at any time from here on */
         n->disk.position = seqno;
     }
@@ -478,6 +547,33 @@ static void decide(struct world *w, struct node *n, int64_t seqno)
         begin(w, n, seqno);
     } else {
         p->step = MARKING;
+    }
+}
+
+/* An origin has ended the statement and holds its mark. An applier has done neither. */
+static void await_outcomes(struct world *w, struct node *n, int64_t seqno)
+{
+    struct process *p = &n->p;
+    const enum ls_failure_step step = step_after_shortage(w, n, seqno);
+
+    if (step == LS_STEP_LEAVE) {
+        node_leave(w, n, seqno);
+    } else if (step == LS_STEP_ACCEPT && p->own) {
+        pass(w, n, seqno, true);
+    } else if (step == LS_STEP_ACCEPT) {
+        p->voting[seqno] = false;
+        p->step = ENDING;
+    } else if (step == LS_STEP_REPEAT) {
+        p->vote[seqno] = LS_VOTE_SUCCESS;
+        p->voting[seqno] = false;
+        begin(w, n, seqno);
+        if (p->own) { /* an applier takes it over */
+            release(n);
+            n->disk.position = seqno - 1;
+            unmark(w, n);
+            p->own = false;
+            p->step = DECIDING;
+        }
     }
 }
 
@@ -574,6 +670,9 @@ static void step(struct world *w, struct node *n)
         if (n->p.ticks-- == 0 && !step_out(w, n, seqno)) {
             finish(w, n, seqno);
         }
+        break;
+    case ABSTAINING:
+        await_outcomes(w, n, seqno);
         break;
     case ENDING:
         conclude(w, n, seqno);

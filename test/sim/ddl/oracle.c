@@ -76,6 +76,15 @@ static bool may_differ(const struct world *w, int64_t seqno)
            (w->recovered && !w->confirms);
 }
 
+/* Whether it has succeeded too late for a vote on a shortage, and has yet to read the result. */
+static bool is_about_to_leave(const struct world *w, const struct node *n, int64_t seqno)
+{
+    const struct entry *e = &w->log[seqno];
+
+    return e->short_nodes != 0 && e->result > n->p.delivered &&
+           w->log[e->result].value != LS_VOTE_SUCCESS && n->disk.effect[seqno] == WHOLE;
+}
+
 static bool is_settled(const struct node *n)
 {
     return n->p.synced && n->p.step == IDLE;
@@ -95,8 +104,14 @@ void oracle_step(struct world *w)
             if (a->disk.effect[seqno] == TWICE) {
                 oracle_fail(w, "once", "a statement has taken effect twice", seqno);
             }
+            if (w->log[seqno].acknowledged && w->log[seqno].short_nodes != 0 &&
+                w->log[w->log[seqno].result].value != LS_VOTE_SUCCESS) {
+                oracle_fail(w, "taken-back", "a shortage has voted a statement with an OK down",
+                            seqno);
+            }
             if (comparable && a->disk.effect[seqno] != b->disk.effect[seqno] &&
-                !may_differ(w, seqno)) {
+                !may_differ(w, seqno) && !is_about_to_leave(w, a, seqno) &&
+                !is_about_to_leave(w, b, seqno)) {
                 oracle_fail(w, "equal", "two Synced nodes differ", seqno);
             }
         }

@@ -31,6 +31,10 @@ unsigned server_finish(struct node *n, const struct entry *e, int64_t seqno, boo
 {
     enum behaviour b = e->behaviour >= REFUSES && !own ? SUCCEEDS : e->behaviour;
 
+    if ((e->short_nodes >> n->index & 1) != 0 && n->p.attempts[seqno]++ < SHORT_ATTEMPTS) {
+        n->disk.stream_gone[seqno] = true;
+        return ERROR_SHORT;
+    }
     if (b == FAILS_IF_BUILT || (b == FAILS_ON_ONE && n->index == e->victim)) {
         return ERROR_LOCAL;
     }

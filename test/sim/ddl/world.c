@@ -182,6 +182,9 @@ static void admit(struct world *w, struct node *n)
         }
     }
     if (n->p.needs_sst) {
+        if (member_of(w, n) != NULL) { /* a real joiner is admitted before it has a donor */
+            member_of(w, n)->incarnation = n->incarnation;
+        }
         return;
     }
     if (member_of(w, n) == NULL) {
@@ -239,6 +242,10 @@ static void send_statement(struct world *w, const struct node *n)
         e.may_build = e.held = true;
         e.repeat = LS_REPEAT_IF_UNCHANGED;
         e.ticks *= 2; /* some are too late to leave the order */
+    }
+    if (w->confirms && !w->hiccups && e.behaviour == SUCCEEDS && !e.held &&
+        e.repeat == LS_REPEAT_IF_UNCHANGED) {
+        e.short_nodes = draw(w, 1U << w->count);
     }
     submit(w, n, e);
 }

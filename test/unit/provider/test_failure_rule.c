@@ -51,6 +51,8 @@ static const struct {
     {"that has succeeded elsewhere", "ddl data immaterial", "applied", PASS},
     {"a table that exists", "ddl data", "", VOTE},
     {"on this node only", "ddl data", "applied", LEAVE},
+    {"where they fail otherwise", "ddl data", "failed traceless", ACCEPT},
+    {"after they have changed something", "ddl data", "failed", LEAVE},
     {"TRUNCATE in a read-only directory", "ddl system covered", "", VOTE},
     {"that has had its OK", "ddl system covered", "applied", REPEAT},
     {"without patches", "ddl system covered stored", "applied", LEAVE},
