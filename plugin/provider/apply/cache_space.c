@@ -93,9 +93,14 @@ void ls_cache_space_end_wait(int64_t seqno)
     }
 }
 
-bool ls_cache_space_is_wanted_from(int64_t seqno, uint64_t size)
+bool ls_cache_space_has_waiter(int64_t seqno)
 {
     const int64_t first = atomic_load(&waiter);
 
-    return first != 0 && first < seqno && takes_file(size);
+    return first != 0 && first < seqno;
+}
+
+bool ls_cache_space_is_wanted_from(int64_t seqno, uint64_t size)
+{
+    return ls_cache_space_has_waiter(seqno) && takes_file(size);
 }

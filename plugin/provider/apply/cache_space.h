@@ -26,6 +26,8 @@ void ls_cache_space_release(uint64_t size);
 /* Around the attempts of a seqno that has met a shortage. The end does nothing for any other. */
 void ls_cache_space_begin_wait(struct ls_provider *p, int64_t seqno);
 void ls_cache_space_end_wait(int64_t seqno);
+/* Whether an earlier seqno than this is between those two calls. It takes no lock. */
+bool ls_cache_space_has_waiter(int64_t seqno);
 /* Whether a client's commit with this seqno and size must give way. It takes no lock. */
 bool ls_cache_space_is_wanted_from(int64_t seqno, uint64_t size);
 

@@ -243,6 +243,13 @@ bool ls_error_is_of_system(unsigned code, const char *message)
            (quoted != 0 && ls_error_cause_of(quoted, "") == LS_CAUSE_LOCAL);
 }
 
+bool ls_error_is_of_constraint_name(unsigned code, const char *message)
+{
+    return code == LS_ER_DUP_CONSTRAINT_NAME ||
+           (code == LS_ER_CANT_CREATE_TABLE &&
+            wrapped_code(code, message) == LS_HA_ERR_FOUND_DUPP_KEY);
+}
+
 enum ls_error_cause ls_error_cause_of(unsigned code, const char *message)
 {
     if (is_file_refused(code, message) || is_table_unopened(code, message, strlen(message))) {

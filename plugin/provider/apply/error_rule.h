@@ -23,6 +23,9 @@ bool ls_error_is_shortage(unsigned code, const char *message);
  * storage engine, and so cannot be a mistake in a statement's text. */
 bool ls_error_is_of_system(unsigned code, const char *message);
 
+/* Whether the error says that the name of a new foreign key is taken. */
+bool ls_error_is_of_constraint_name(unsigned code, const char *message);
+
 /* Returns the cause that the server's report on a failed write-set shows. That lists warnings too,
  * and quotes users' values, so it is only for a failure for which the server has raised no error.
  */

@@ -6,6 +6,7 @@
 #include "plugin/provider/apply/cache_space.h"
 #include "plugin/provider/apply/context.h"
 #include "plugin/provider/apply/leftover_table.h"
+#include "plugin/provider/apply/open_creations.h"
 #include "plugin/provider/apply/other_engines.h"
 #include "plugin/provider/ddl/applier.h"
 #include "plugin/provider/ddl/mark.h"
@@ -32,6 +33,10 @@ static const struct ls_raised_error *deciding_error(enum ls_error_cause *cause)
     const struct ls_raised_error *found = NULL, *e;
 
     for (size_t i = 0; (e = ls_apply_failure_error(i)) != NULL; i++) {
+        if (ls_open_creations_may_cause(e->code, e->message)) {
+            *cause = LS_CAUSE_LOCAL;
+            return e;
+        }
         const enum ls_error_cause own = ls_error_cause_of(e->code, e->message);
         if (found == NULL || own > *cause) {
             found = e;
@@ -102,7 +107,7 @@ static bool withholds(struct ls_retry *r)
                         r->statement != NULL || ls_error_is_shortage(code, message)
                             ? message
                             : "see the error log");
-    if (ls_error_is_of_system(code, message)) {
+    if (ls_error_is_of_system(code, message) || ls_open_creations_may_cause(code, message)) {
         ls_cache_space_begin_wait(r->provider, r->seqno);
     }
     r->is_withheld = ls_votes_settle_early(r->provider, &r->failure);
@@ -131,6 +136,7 @@ void ls_retry_begin(struct ls_retry *r)
     }
     r->is_withheld = r->has_failed = false;
     ls_apply_failure_reset();
+    ls_open_creations_watch();
 }
 
 bool ls_retry_withholds_position(void)
@@ -181,10 +187,11 @@ static bool is_ending(struct ls_provider *p)
     return closing || atomic_load(&p->state.inconsistent) || ls_server_is_shutting_down();
 }
 
-/* Returns false if the node has left. */
+/* After an error of the data, the table may be one that was there before. Returns false if the node
+ * has left. */
 static bool drop_leftover(struct ls_provider *p, const struct ls_retry *r)
 {
-    const bool is_gone = ls_leftover_table_drop(r->rows);
+    const bool is_gone = !ls_votes_voided(p, r->seqno) || ls_leftover_table_drop(r->rows);
 
     if (!is_gone) {
         ls_fatal_diverge(p, "CREATE TABLE ... SELECT has failed on all nodes, and this node cannot "

@@ -5,6 +5,7 @@
 #include "plugin/provider/apply/apply.h"
 #include "plugin/provider/apply/cache_space.h"
 #include "plugin/provider/apply/durability.h"
+#include "plugin/provider/apply/open_creations.h"
 #include "plugin/provider/apply/progress.h"
 #include "plugin/provider/apply/reapply.h"
 #include "plugin/provider/apply/retry.h"
@@ -454,15 +455,16 @@ static bool wait_with_locks(struct ls_provider *p, struct ls_trx *trx)
     return true;
 }
 
-/* Like is_bf_aborted(), but first aborts a commit whose cache file an earlier write-set may need.
- */
+/* Like is_bf_aborted(), but first aborts a commit whose cache file or constraint name an
+ * earlier write-set may need. */
 static bool gives_way(void *arg)
 {
     struct ls_trx *trx = arg;
 
     ls_mutex_lock(&trx->lock);
     if (trx->state == LS_TRX_CERTIFIED && !trx->streaming && trx->builder != NULL &&
-        ls_cache_space_is_wanted_from(trx->seqno, ls_ws_ordered_data(trx->builder).len)) {
+        (ls_cache_space_is_wanted_from(trx->seqno, ls_ws_ordered_data(trx->builder).len) ||
+         (ls_open_creations_has_own() && ls_cache_space_has_waiter(trx->seqno)))) {
         ls_trx_abort(trx, 0);
     }
     ls_mutex_unlock(&trx->lock);

@@ -3,6 +3,7 @@
 #include "plugin/provider/ddl/applier.h"
 
 #include "plugin/provider/ddl/build/guard.h"
+#include "plugin/provider/ddl/ignored_errors.h"
 #include "plugin/provider/ddl/mark.h"
 #include "plugin/provider/ddl/report.h"
 #include "plugin/provider/ddl/session_settings.h"
@@ -12,7 +13,6 @@
 #include "plugin/provider/mariadb/formats/summary.h"
 #include "plugin/provider/mariadb/hooks/exempt.h"
 #include "plugin/provider/mariadb/server/abi/server.h"
-#include "plugin/provider/mariadb/server/sql/local_sql.h"
 #include "plugin/provider/node/fatal.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/sql/statement.h"
@@ -206,27 +206,6 @@ bool ls_remote_toi_decide(struct ls_provider *p, void *recv_ctx, const struct ls
     return true;
 }
 
-static void read_mask(void *mask, const struct ls_own_row *row)
-{
-    *(unsigned long *)mask = row->values[0] != NULL ? strtoul(row->values[0], NULL, 10) : 0;
-}
-
-/* An applier that cannot watch the errors would stay Synced without the statement. */
-static void stop_ignoring_errors(void)
-{
-    unsigned long mask = 0;
-
-    if (ls_local_sql_ask("SELECT @@GLOBAL.wsrep_ignore_apply_errors & 4", LS_PATIENT, read_mask,
-                         &mask) == 0 &&
-        mask != 0 &&
-        ls_local_sql_ask("SET GLOBAL wsrep_ignore_apply_errors = "
-                         "@@GLOBAL.wsrep_ignore_apply_errors & 3",
-                         LS_PATIENT, NULL, NULL) == 0) {
-        ls_info("Taking the value 4 out of wsrep_ignore_apply_errors: without patches it would "
-                "hide DDL that fails on this node. Set wsrep_ignore_apply_errors=3");
-    }
-}
-
 void ls_remote_toi_begin(struct ls_provider *p, struct ls_remote_toi *t)
 {
     if (!t->skipped) {
@@ -235,7 +214,7 @@ void ls_remote_toi_begin(struct ls_provider *p, struct ls_remote_toi *t)
     ls_ddl_run_begin(p, &t->run);
     ls_remote_toi_enter(t);
     if (t->watch.connection == NULL && !t->skipped && ls_server_has_tables()) {
-        stop_ignoring_errors();
+        t->reveals = ls_ignored_errors_reveal();
         t->run.foreseen_error = ls_ddl_foresee_missing_table(p, &t->run);
     }
 }
@@ -257,22 +236,31 @@ static struct ls_failure final_failure(const struct ls_provider *p, const struct
     return f;
 }
 
-enum ls_failure_step ls_remote_toi_settle(struct ls_provider *p, const struct ls_remote_toi *t,
+enum ls_failure_step ls_remote_toi_settle(struct ls_provider *p, struct ls_remote_toi *t,
                                           const wsrep_buf_t *report)
 {
     const unsigned error = t->watch.error != 0 ? t->watch.error : ls_session_error();
     const struct ls_failure f = final_failure(p, t, error, report);
 
+    t->passed_error = error;
+    if (t->reveals && error != 0 && f.own.cause != LS_CAUSE_LOCAL &&
+        !ls_remote_toi_needs_vote(t, error)) {
+        return LS_STEP_PASS; /* it is reported, as on a node that has patches */
+    }
     return ls_votes_settle(p, &f);
 }
 
 void ls_remote_toi_end(struct ls_provider *p, struct ls_remote_toi *t, bool voted)
 {
+    const unsigned watched = ls_remote_toi_leave(t);
     struct ls_ddl_ending e = {
-        .error = ls_remote_toi_leave(t), .passed = voted, .unsure = t->skipped};
+        .error = watched != 0 ? watched : t->passed_error, .passed = voted, .unsure = t->skipped};
 
-    t->run.is_blind =
-        t->watch.connection == NULL && !voted && !t->skipped && ls_server_has_tables();
+    if (t->reveals) {
+        ls_ignored_errors_restore();
+    }
+    t->run.is_blind = t->watch.connection == NULL && !voted && e.error == 0 && !t->skipped &&
+                      ls_server_has_tables();
     e.incidental = ls_remote_toi_needs_vote(t, e.error);
     const enum ls_ddl_next next = ls_ddl_run_end(p, &t->run, &e);
     if (t->run.report == LS_DDL_REPORT_FAILED) {

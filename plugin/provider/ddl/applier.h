@@ -15,9 +15,11 @@ struct ls_remote_toi {
     struct ls_ddl_run run;
     void *rewritten; /* the events that are applied; NULL: the write-set's own */
     bool skipped;
-    bool builds;   /* it is skipped, and *data has the statement for build/builder.h */
-    bool finishes; /* it is executed, and a builder may have its table */
-    bool again;    /* the recovery source may have executed it before */
+    bool builds;           /* it is skipped, and *data has the statement for build/builder.h */
+    bool finishes;         /* it is executed, and a builder may have its table */
+    bool again;            /* the recovery source may have executed it before */
+    bool reveals;          /* ls_ignored_errors_reveal() has changed the variable */
+    unsigned passed_error; /* the one that the server has passed on; 0: none, or unknown */
     struct ls_error_watch watch;
 };
 
@@ -32,7 +34,7 @@ void ls_remote_toi_end(struct ls_provider *p, struct ls_remote_toi *t, bool vote
 /* Whether this error, which the server may hide, is one for the rule of apply/failure_rule.h. */
 bool ls_remote_toi_needs_vote(const struct ls_remote_toi *t, unsigned error);
 /* Takes an error that the server has passed on through that rule. */
-enum ls_failure_step ls_remote_toi_settle(struct ls_provider *p, const struct ls_remote_toi *t,
+enum ls_failure_step ls_remote_toi_settle(struct ls_provider *p, struct ls_remote_toi *t,
                                           const wsrep_buf_t *report);
 
 /* The parts of the first three that decide a statement's effect. A restore calls only these, with

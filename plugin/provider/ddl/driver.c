@@ -3,6 +3,7 @@
 
 #include "plugin/binlog/events.h"
 #include "plugin/provider/apply/context.h"
+#include "plugin/provider/apply/open_creations.h"
 #include "plugin/provider/ddl/compare.h"
 #include "plugin/provider/ddl/dropped_tables.h"
 #include "plugin/provider/ddl/failure.h"
@@ -323,6 +324,7 @@ void ls_ddl_run_prepare(struct ls_provider *p, struct ls_ddl_run *r, bool compar
 void ls_ddl_run_begin(struct ls_provider *p, const struct ls_ddl_run *r)
 {
     ls_apply_failure_reset();
+    ls_open_creations_watch();
     ls_event_mutex_begin_statement(r->seqno, r->events.ptr, r->events.len);
     ls_sorted_begin_statement(&r->events, &r->note);
     if (r->uses_table) {

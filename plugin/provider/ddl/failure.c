@@ -1,6 +1,7 @@
 /* Reads the errors that the server has raised, and compares the definition files. */
 #include "plugin/provider/ddl/failure.h"
 
+#include "plugin/provider/apply/open_creations.h"
 #include "plugin/provider/ddl/rules/error_classes.h"
 #include "plugin/provider/ddl/run.h"
 #include "plugin/provider/mariadb/hooks/stored_position.h"
@@ -37,6 +38,11 @@ static struct errors read_errors(unsigned error, const char *text)
     struct errors all = {.cause = cause_of(code, message),
                          .has_swapped = ls_refusal_is_of_swap(error)};
 
+    if (ls_open_creations_may_cause(code, message)) {
+        all.cause = LS_CAUSE_LOCAL;
+        all.is_of_system = true;
+        return all;
+    }
     all.is_of_system = all.cause == LS_CAUSE_LOCAL && ls_error_is_of_system(code, message);
     for (size_t i = 1; (e = ls_apply_failure_error(i)) != NULL; i++) {
         all.has_swapped = all.has_swapped || ls_refusal_is_of_swap(e->code);
@@ -104,6 +110,20 @@ static enum ls_trace trace_of(const struct ls_provider *p, const struct ls_ddl_r
                : LS_TRACE_LEFT;
 }
 
+/* The server calls a table missing if it cannot open its file. Only the error's message tells which
+ * table, so without that all of them are checked. */
+static bool may_be_unopened(const struct ls_provider *p, const struct ls_ddl_run *r, unsigned error,
+                            const char *text)
+{
+    struct ls_definitions d;
+
+    if (error != LS_ER_NO_SUCH_TABLE || text[0] != '\0' || ls_apply_failure_error(0) != NULL) {
+        return false;
+    }
+    ls_definitions_read(p->server.data_dir, r->note.ptr, r->note.len, &d);
+    return d.first != 0 && (!d.known || (d.first_exists && !d.lacks_other));
+}
+
 struct ls_failure ls_ddl_failure_of(const struct ls_provider *p, const struct ls_ddl_run *r,
                                     unsigned error, const char *text, const wsrep_buf_t *report)
 {
@@ -117,7 +137,7 @@ struct ls_failure ls_ddl_failure_of(const struct ls_provider *p, const struct ls
         .report = report,
         .origin = r->origin,
         .incarnation = r->incarnation,
-        .own = {.cause = e.cause,
+        .own = {.cause = may_be_unopened(p, r, error, text) ? LS_CAUSE_LOCAL : e.cause,
                 .is_of_system = e.is_of_system,
                 .trace = is_immaterial ? LS_TRACE_IMMATERIAL : trace_of(p, r, &e),
                 .can_repeat = r->marked && r->gtids.is_known && ls_stored_position_is_hooked(),

@@ -39,7 +39,7 @@ expect "a replay that fails on all nodes gives its client an error" grep -q "^ER
 must all_go_on
 expect_same "  and is on no node" 0 "$(sql 3 "SELECT COUNT(*) FROM t.b")"
 must set_mode 777 1 2 3
-[ "${PATCHES:-}" != no ] || exit
+[ "${PATCHES:-}" != no ] || exit 0
 
 replay_without_tmpdirs "CREATE TABLE copy (PRIMARY KEY (id)) SELECT id, $LARGE AS b FROM k"
 expect "so does CREATE TABLE ... SELECT" grep -q "^ERROR 1213" "$LS_WORK/answer"

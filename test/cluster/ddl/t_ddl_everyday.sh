@@ -4,6 +4,7 @@
 # shellcheck source=test/cluster/backup.sh
 . "$(dirname "$0")/backup.sh"
 test_begin
+ignoring_ddl_errors
 must with_plugin
 must cluster_start 2
 run() { sql "$1" "SET wsrep_sync_wait = 15; USE d; $2"; }

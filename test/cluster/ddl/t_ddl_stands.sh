@@ -24,7 +24,7 @@ if [ "${PATCHES:-}" = no ]; then
     must set_mode u+w
     expect "  and its origin goes on" wait_until 30 sql 1 "INSERT INTO beat.b VALUES ()"
     expect_same "  without the row" 0 "$(sql 1 "SELECT COUNT(*) FROM t.full")"
-    exit
+    exit 0
 fi
 
 # stands STATEMENT QUERY VALUE

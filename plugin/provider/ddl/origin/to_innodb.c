@@ -2,6 +2,7 @@
  * refuses it, as it then does on all nodes, the client's own statement follows. */
 #include "plugin/provider/ddl/origin/to_innodb.h"
 
+#include "plugin/provider/apply/open_creations.h"
 #include "plugin/provider/ddl/origin/create_select.h"
 #include "plugin/provider/ddl/origin/engine_refusal.h"
 #include "plugin/provider/ddl/rules/conversion.h"
@@ -274,11 +275,15 @@ static bool convert_create(struct ls_parsed_create *statement, const struct ls_s
     return convert(text, c, t);
 }
 
-static bool create_table(struct ls_parsed_create *statement)
+static bool has_foreign_keys(const struct ls_sql_text *text)
 {
-    if (ls_create_select_refuses()) {
-        return false;
-    }
+    struct ls_lexer s = ls_lexer_begin(text);
+
+    return ls_lexer_seek(&s, "FOREIGN KEY|REFERENCES");
+}
+
+static bool create_by_choice(struct ls_parsed_create *statement)
+{
     const enum ls_engine_policy choice = choice_for_statement();
     if (choice == LS_ENGINES_KEEP) {
         return ls_create_table_proceed(statement);
@@ -305,6 +310,24 @@ static bool create_table(struct ls_parsed_create *statement)
     return ok;
 }
 
+static bool create_table(struct ls_parsed_create *statement)
+{
+    if (ls_create_select_refuses()) {
+        return false;
+    }
+    const struct ls_sql_text text = ls_statement_session_text();
+    const bool reserves_names = ls_sql_creates_from_query(&text) && has_foreign_keys(&text);
+
+    if (reserves_names) {
+        ls_open_creations_begin();
+    }
+    const bool ok = create_by_choice(statement);
+    if (reserves_names) {
+        ls_open_creations_end();
+    }
+    return ok;
+}
+
 /* ---- ALTER TABLE ---- */
 
 static bool names_innodb(const struct ls_sql_text *text)
@@ -312,13 +335,6 @@ static bool names_innodb(const struct ls_sql_text *text)
     struct ls_alter alter;
 
     return ls_clauses_read_alter(text, &alter) && alter.asks_innodb_of_table;
-}
-
-static bool has_foreign_keys(const struct ls_sql_text *text)
-{
-    struct ls_lexer s = ls_lexer_begin(text);
-
-    return ls_lexer_seek(&s, "FOREIGN KEY|REFERENCES");
 }
 
 static void leave_out_foreign_keys_of(const struct ls_table_name *t, const struct ls_sql_text *text,
