@@ -331,6 +331,17 @@ static const struct ls_profile profiles[] = {
      .sync_majority = 1.0},
     {.name = "defaults", .defaults = true},
     {.name = "writers", .write_abilities = true},
+    {.name = "trios",
+     LAN,
+     LOAD,
+     .trio = true,
+     .spike = 0.002,
+     .breaks = 0.1,
+     .crashes = 0.05,
+     .leaves = 0.05,
+     .nodes_min = 3,
+     .nodes_max = 3,
+     .sync_majority = 0.7},
 };
 
 #define COUNT ((int)(sizeof(profiles) / sizeof(profiles[0])))

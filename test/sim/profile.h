@@ -18,6 +18,7 @@ struct ls_profile {
     int64_t cut_max_us; /* longest partition, default 25 s */
     double spite; /* chance that a process dies just after one of the rare things (actions.c) */
     bool absence; /* in the end one node stays down (absence.h) */
+    bool trio;    /* in the end three nodes fail in turn (trios.h) */
     /* disks */
     double outages;     /* all crash, one a moment after the other, and one disk is gone */
     double last_copies; /* a server crashes, and before it is back the other one's disk is gone */

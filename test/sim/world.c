@@ -9,6 +9,7 @@
 #include "test/sim/server.h"
 #include "test/sim/sites.h"
 #include "test/sim/workload.h"
+#include "test/sim/trios.h"
 #include "test/sim/writers.h"
 #include "wsrep/base/assert.h"
 
@@ -299,6 +300,9 @@ bool ls_world_run(struct ls_world *w, int64_t duration_us)
     }
     if (w->profile.absence && !w->oracle.failed) {
         ls_absence_run(w);
+    }
+    if (w->profile.trio && !w->oracle.failed) {
+        ls_trios_run(w);
     }
     if (w->profile.replicas && !w->oracle.failed) {
         ls_replicas_run(w);

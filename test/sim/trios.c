@@ -1,0 +1,207 @@
+/* Lets the nodes of a cluster of three fail in turn, and checks the two that run; see trios.h. */
+#include "test/sim/trios.h"
+
+#include "test/sim/fault.h"
+#include "test/sim/hands.h"
+#include "test/sim/host.h"
+#include "test/sim/server.h"
+
+#define NODES 3
+#define STEP_US 100000
+#define LIMIT_US 60000000 /* the longest time-out, and some SSTs */
+#define REFUSED_US 10000000
+
+/* `down` has a bit for each node that is not started meanwhile. */
+static void run_for(struct ls_world *w, unsigned down, int64_t duration_us)
+{
+    for (int64_t end = w->now + duration_us; w->now < end && !w->oracle.failed;) {
+        for (int i = 0; i < NODES; i++) {
+            if ((down >> i & 1) != 0) {
+                w->nodes[i].start_at = LS_SIM_NEVER;
+            }
+        }
+        ls_world_run_until(w, end - w->now > STEP_US ? w->now + STEP_US : end);
+    }
+}
+
+static unsigned bit(const struct ls_node *n)
+{
+    return 1U << n->slot;
+}
+
+static struct ls_node *third(const struct ls_node *a, const struct ls_node *b)
+{
+    return &a->world->nodes[NODES - a->slot - b->slot];
+}
+
+/* Primary, Synced and a voter, with every commit that was acknowledged up to `acked`. */
+static bool serves(const struct ls_node *n, uint64_t acked)
+{
+    struct ls_core_status st;
+
+    if (!n->running || !n->srv.in_view || (!n->arbiter && !ls_server_ready(n))) {
+        return false;
+    }
+    ls_core_get_status(n->core, &st);
+    const struct ls_member *me = ls_config_find(st.old, &n->disk.id);
+    return st.primary && n->srv.delivered >= acked && me != NULL && me->role == LS_MEMBER_VOTER;
+}
+
+/* Waits until the other two nodes have acknowledged a new commit, and serve. */
+static bool await_service(const struct ls_node *failed)
+{
+    struct ls_world *w = failed->world;
+    const struct ls_node *a = &w->nodes[(failed->slot + 1) % NODES];
+    const struct ls_node *b = third(a, failed);
+    const uint64_t before = w->oracle.order_count;
+
+    for (int64_t end = w->now + LIMIT_US; w->now < end && !w->oracle.failed;) {
+        run_for(w, bit(failed), STEP_US);
+        if (w->oracle.acked_index > before && serves(a, before) && serves(b, before)) {
+            return true;
+        }
+    }
+    ls_oracle_fail(&w->oracle, "trio: nodes %d and %d do not serve without node %d", a->slot,
+                   b->slot, failed->slot);
+    return false;
+}
+
+static void cut_off(struct ls_node *n, bool cut)
+{
+    for (int i = 0; i < NODES; i++) {
+        if (i != n->slot) {
+            ls_simnet_cut(n->world, i, n->slot, cut);
+            ls_simnet_cut(n->world, n->slot, i, cut);
+        }
+    }
+}
+
+static void fail(struct ls_node *n)
+{
+    struct ls_world *w = n->world;
+
+    ls_world_trace(w, n, "--- fails, and stays away");
+    if (ls_world_chance(w, 0.3)) {
+        cut_off(n, true);
+    } else {
+        ls_host_crash(n, n->disk.marked && ls_world_chance(w, 0.5));
+    }
+}
+
+/* It stays cut off from the node that has failed since. */
+static void bring_back(struct ls_node *n, const struct ls_node *survivor)
+{
+    struct ls_world *w = n->world;
+
+    ls_world_trace(w, n, "--- returns");
+    ls_simnet_cut(w, n->slot, survivor->slot, false);
+    ls_simnet_cut(w, survivor->slot, n->slot, false);
+    n->start_at = w->now;
+}
+
+/* The last node must go on alone, until the one that has stopped is back. */
+static bool stop_and_start(struct ls_node *n, const struct ls_node *failed)
+{
+    struct ls_world *w = n->world;
+
+    ls_world_trace(w, n, "--- leaves");
+    ls_host_leave(n);
+    while (n->running && !w->oracle.failed) {
+        n->start_at = LS_SIM_NEVER;
+        run_for(w, bit(failed), 1000);
+    }
+    const uint64_t before = w->oracle.order_count;
+    for (int64_t end = w->now + LIMIT_US; w->oracle.acked_index <= before;) {
+        if (w->now >= end || w->oracle.failed) {
+            ls_oracle_fail(&w->oracle, "trio: the last node does not serve after node %d has left",
+                           n->slot);
+            return false;
+        }
+        run_for(w, bit(failed) | bit(n), STEP_US);
+    }
+    n->start_at = w->now;
+    return await_service(failed);
+}
+
+/* The node has no vote from before, so nothing is committed until the second one is back. */
+static void return_empty(struct ls_node *n, const struct ls_node *second)
+{
+    struct ls_world *w = n->world;
+
+    run_for(w, bit(n) | bit(second), 1000000);
+    const uint64_t before = w->oracle.order_count;
+    ls_fault_lose_disk(n);
+    bring_back(n, third(n, second));
+    run_for(w, bit(second), REFUSED_US);
+    if (w->oracle.order_count > before) {
+        ls_oracle_fail(&w->oracle, "trio: node %d has voted with an empty disk", n->slot);
+    }
+}
+
+/* An arbitrator does not lead, so the node beside it must be able to fetch what it lacks. */
+static bool has_possible_leader(const struct ls_node *returning, const struct ls_node *survivor)
+{
+    return !survivor->arbiter ||
+           ls_disk_base(&survivor->disk).index <= ls_host_position((struct ls_node *)returning);
+}
+
+static bool is_well_and_equal(const struct ls_world *w)
+{
+    bool equal = ls_hands_all_well(w);
+
+    for (uint32_t i = 0; equal && i < w->config.count; i++) {
+        equal = w->config.members[i].weight == w->config.members[0].weight;
+    }
+    return equal;
+}
+
+/* Returns the node that is away afterwards, or NULL if the run is to end. */
+static struct ls_node *take_turn(struct ls_node *first)
+{
+    struct ls_world *w = first->world;
+    struct ls_node *second = &w->nodes[(first->slot + ls_world_between(w, 1, 2)) % NODES];
+    struct ls_node *survivor = third(first, second);
+
+    run_for(w, bit(first), ls_world_between(w, 0, ls_world_chance(w, 0.3) ? 20000000 : 4000000));
+    if (!survivor->arbiter && ls_world_chance(w, 0.2) && !stop_and_start(second, first)) {
+        return NULL;
+    }
+    fail(second);
+    if (ls_world_chance(w, 0.3)) {
+        ls_host_crash(survivor, survivor->disk.marked && ls_world_chance(w, 0.5));
+        survivor->start_at = w->now + ls_world_between(w, 0, 3000000);
+    }
+    if (ls_world_chance(w, 0.1)) {
+        return_empty(first, second);
+        return NULL;
+    }
+    run_for(w, bit(first) | bit(second), ls_world_between(w, 0, 8000000));
+    if (!has_possible_leader(first, survivor)) {
+        return NULL;
+    }
+    bring_back(first, survivor);
+    return await_service(second) ? second : NULL;
+}
+
+void ls_trios_run(struct ls_world *w)
+{
+    ls_fault_heal(w);
+    for (int64_t end = w->now + LIMIT_US; !ls_hands_all_well(w) && w->now < end;) {
+        run_for(w, 0, STEP_US);
+        end = w->oracle.failed ? w->now : end;
+    }
+    if (w->count != NODES || !is_well_and_equal(w)) {
+        return;
+    }
+    struct ls_node *away = ls_fault_random_node(w);
+
+    w->one_writer = false; /* it might be the node that is away */
+    for (int i = 0; i < NODES; i++) {
+        w->nodes[i].next_submit = w->now;
+    }
+    fail(away);
+    away = await_service(away) ? away : NULL;
+    for (int64_t turns = ls_world_between(w, 1, 3); turns > 0 && away != NULL; turns--) {
+        away = take_turn(away);
+    }
+}
