@@ -29,6 +29,8 @@
 #define HAS_PLAN 0x10         /* since format 5: it follows the primary site */
 #define HAS_WRITER 0x08       /* since format 8: it follows the plan */
 #define HAS_TRUST 0x04        /* since format 5: it comes last */
+#define MEMBER_STALLED 64     /* since format 10 */
+#define MISSING_VOTES 2       /* since format 10 */
 #define STATE_VERSION 1
 #define CUT_VERSION 1
 
@@ -52,6 +54,9 @@ static struct ls_member member_at_format(const struct ls_member *m, uint16_t for
         known.stays_replica = 0;
         known.asks_replica = 0;
         memset(known.site, 0, sizeof(known.site));
+    }
+    if (format < LS_FORMAT_STALLED) {
+        known.stalled = 0;
     }
     return known;
 }
@@ -127,7 +132,8 @@ bool ls_member_encode(const struct ls_member *m, struct ls_writer *w)
     ls_put_u8(w,
               (uint8_t)((m->no_data ? MEMBER_NO_DATA : 0) | (m->stateless ? MEMBER_STATELESS : 0) |
                         (m->reader ? MEMBER_READER : 0) | (m->early_vote ? MEMBER_EARLY_VOTE : 0) |
-                        (m->expected ? MEMBER_EXPECTED : 0) | (placed ? MEMBER_PLACED : 0)));
+                        (m->expected ? MEMBER_EXPECTED : 0) | (placed ? MEMBER_PLACED : 0) |
+                        (m->stalled ? MEMBER_STALLED : 0)));
     ls_put_u8(w, m->proto_app);
     ls_put_u64(w, m->joined_index);
     ls_put_str(w, m->name);
@@ -156,6 +162,7 @@ bool ls_member_decode(struct ls_reader *r, struct ls_member *out)
     out->reader = (flags & MEMBER_READER) != 0;
     out->early_vote = (flags & MEMBER_EARLY_VOTE) != 0;
     out->expected = (flags & MEMBER_EXPECTED) != 0;
+    out->stalled = (flags & MEMBER_STALLED) != 0;
     out->proto_app = ls_get_u8(r);
     out->joined_index = ls_get_u64(r);
     ls_get_str(r, out->name, sizeof(out->name));
@@ -167,7 +174,7 @@ bool ls_member_decode(struct ls_reader *r, struct ls_member *out)
     if (out->role > LS_MEMBER_VOTER || out->state > LS_NODE_ERROR ||
         (out->replica && out->role == LS_MEMBER_VOTER) ||
         (flags & ~(MEMBER_NO_DATA | MEMBER_STATELESS | MEMBER_READER | MEMBER_EARLY_VOTE |
-                   MEMBER_EXPECTED | MEMBER_PLACED)) != 0 ||
+                   MEMBER_EXPECTED | MEMBER_PLACED | MEMBER_STALLED)) != 0 ||
         ls_uuid_is_zero(&out->id)) {
         r->failed = true;
     }
@@ -212,7 +219,9 @@ static void put_missing(const struct ls_config *c, struct ls_writer *w)
         ls_put_bytes(w, m->id.b, sizeof(m->id.b));
         ls_put_u8(w, m->absence);
         ls_put_u8(w, m->weight);
-        ls_put_u8(w, (uint8_t)((m->no_data ? MEMBER_NO_DATA : 0) | (placed ? MEMBER_PLACED : 0)));
+        ls_put_u8(w,
+                  (uint8_t)((m->no_data ? MEMBER_NO_DATA : 0) | (placed ? MEMBER_PLACED : 0) |
+                            (m->votes && c->format >= LS_FORMAT_TIEBREAKER ? MISSING_VOTES : 0)));
         ls_put_str(w, m->name);
         ls_put_str(w, m->addr);
         if (placed) {
@@ -226,7 +235,8 @@ static bool get_missing(struct ls_reader *r, struct ls_config *c)
     uint32_t count = ls_get_u32(r);
     enum ls_absence last =
         c->format >= LS_FORMAT_INCONSISTENT ? LS_ABSENCE_INCONSISTENT : LS_ABSENCE_OUTAGE;
-    uint8_t known = MEMBER_NO_DATA | (c->format >= LS_FORMAT_REPLICAS ? MEMBER_PLACED : 0);
+    uint8_t known = MEMBER_NO_DATA | (c->format >= LS_FORMAT_REPLICAS ? MEMBER_PLACED : 0) |
+                    (c->format >= LS_FORMAT_TIEBREAKER ? MISSING_VOTES : 0);
 
     if (c->format < LS_FORMAT_EXPECTED || count == 0 || count > LS_MAX_MEMBERS - c->count) {
         return false;
@@ -239,13 +249,15 @@ static bool get_missing(struct ls_reader *r, struct ls_config *c)
         m->weight = ls_get_u8(r);
         uint8_t flags = ls_get_u8(r);
         m->no_data = (flags & MEMBER_NO_DATA) != 0;
+        m->votes = (flags & MISSING_VOTES) != 0;
         ls_get_str(r, m->name, sizeof(m->name));
         ls_get_str(r, m->addr, sizeof(m->addr));
         if ((flags & MEMBER_PLACED) != 0) {
             get_place(r, &m->replica, &m->stays_replica, &m->asks_replica, m->site);
         }
         if (r->failed || m->absence == LS_ABSENCE_NONE || m->absence > last ||
-            (flags & ~known) != 0 || ls_uuid_is_zero(&m->id)) {
+            (flags & ~known) != 0 || ls_uuid_is_zero(&m->id) ||
+            (m->votes && (m->replica || ls_config_find(c, &m->id) != NULL))) {
             return false;
         }
     }
@@ -624,6 +636,25 @@ uint32_t ls_config_votes(const struct ls_config *c)
         sum += ls_member_votes(&c->members[i], weight);
     }
     return sum;
+}
+
+const struct ls_missing *ls_config_tiebreaker(const struct ls_config *c)
+{
+    for (uint32_t i = c->missing_count; i-- > 0;) {
+        if (c->missing[i].votes) {
+            const uint32_t votes = ls_config_votes(c);
+
+            return votes > 0 && votes % 2 == 0 ? &c->missing[i] : NULL;
+        }
+    }
+    return NULL;
+}
+
+bool ls_config_is_tiebreaker(const struct ls_config *c, const struct ls_uuid *id)
+{
+    const struct ls_missing *t = ls_config_tiebreaker(c);
+
+    return t != NULL && ls_uuid_equal(&t->id, id);
 }
 
 uint64_t ls_epoch_rank(uint64_t epoch, const struct ls_uuid *epoch_id)

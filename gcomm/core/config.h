@@ -31,6 +31,8 @@
 #define LS_FORMAT_WRITER 8        /* the first with ls_config.writer */
 #define LS_FORMAT_TRANSPARENT 8   /* the first with ls_cluster_plan.transparent_since */
 #define LS_FORMAT_OTHER_ENGINES 9 /* the first with ls_cluster_plan.other_engines */
+#define LS_FORMAT_TIEBREAKER 10   /* the first with ls_missing.votes */
+#define LS_FORMAT_STALLED 10      /* the first with ls_member.stalled */
 
 #define LS_MAX_MEMBERS 32
 #define LS_MAX_REMOVED 128
@@ -87,6 +89,7 @@ struct ls_member {
     uint8_t replica;       /* 1: it stays a learner, and takes no writes (rule 48) */
     uint8_t stays_replica; /* 1: a replica also while its site is the primary one */
     uint8_t asks_replica;  /* 1: node.role=replica, whatever its role is */
+    uint8_t stalled;       /* 1: its applying or its commits are stalled (rule 14) */
     uint8_t proto_app;     /* highest application protocol of its server */
     uint64_t joined_index; /* log index of the configuration entry that (re)admitted it */
     char name[LS_NAME_SIZE];
@@ -126,6 +129,7 @@ enum ls_absence {
 struct ls_missing {
     struct ls_uuid id;
     uint8_t absence; /* enum ls_absence */
+    uint8_t votes;   /* 1: it failed as a voter of this epoch, and may be the tiebreaker */
     uint8_t weight;
     uint8_t no_data;
     uint8_t replica;
@@ -304,6 +308,10 @@ uint32_t ls_config_weight(const struct ls_config *c);
 uint32_t ls_config_votes(const struct ls_config *c);
 /* Returns one member's share of those votes. `weight` is ls_config_weight(). */
 uint32_t ls_member_votes(const struct ls_member *m, uint32_t weight);
+/* Returns the missing node that decides a tie of those votes (rule 71, the tiebreaker), or NULL.
+ * Its one vote is not among them: half of them and that one are more than half. */
+const struct ls_missing *ls_config_tiebreaker(const struct ls_config *c);
+bool ls_config_is_tiebreaker(const struct ls_config *c, const struct ls_uuid *id);
 
 /* Reads the name of a site as a user writes it: letters, digits, '.', '_' and '-', in any case. The
  * result is in lower case, and empty for the default site. False: it is no such name. */

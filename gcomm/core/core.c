@@ -30,6 +30,7 @@
 #include "gcomm/core/site.h"
 #include "gcomm/core/store.h"
 #include "gcomm/core/submit.h"
+#include "gcomm/core/tiebreaker.h"
 #include "gcomm/core/writer.h"
 #include "gcomm/core/writer_lease.h"
 
@@ -183,12 +184,12 @@ static void on_message(struct ls_core *c, const struct ls_event *ev)
     case LS_MSG_ACK:
         if ((m->flags & LS_ACK_WRITTEN) != 0) {
             core_early_commit_on_written(p, m);
-        } else if (!refuse_nonmember(c, p)) {
+        } else if (core_tiebreaker_is_needed(c, p) || !refuse_nonmember(c, p)) {
             core_leader_on_ack(c, p, m);
         }
         break;
     case LS_MSG_NACK:
-        if (!refuse_nonmember(c, p)) {
+        if (core_tiebreaker_is_needed(c, p) || !refuse_nonmember(c, p)) {
             core_leader_on_nack(c, p, m);
         }
         break;
@@ -485,7 +486,7 @@ void ls_core_get_status(const struct ls_core *core, struct ls_core_status *out)
     out->buffered = core->bulk.count;
     out->read_lease = core_read_lease_is_held(core);
     out->split_brain = false;
-    for (uint32_t i = 0; i < core->peer_count && core->role == LS_ROLE_LEADER; i++) {
+    for (uint32_t i = 0; i < core->peer_count; i++) {
         out->split_brain |= core->peers[i].split_brain_logged;
     }
     out->database_seqno = core_site_database_seqno(core);
@@ -521,7 +522,8 @@ int64_t ls_core_member_applied(const struct ls_core *core, const struct ls_uuid 
  * term may need all of it. A replica gets only what the log keeps in any case. */
 static bool pins(const struct ls_core *c, const struct peer *p, uint64_t min_match)
 {
-    return core_peers_is_member(c, &p->id) && !core_roles_is_replica(c, &p->id) &&
+    return (core_peers_is_member(c, &p->id) || (p->up && core_tiebreaker_is_needed(c, p))) &&
+           !core_roles_is_replica(c, &p->id) &&
            (p->progress.match == 0 || p->progress.match >= min_match);
 }
 

@@ -116,6 +116,7 @@ struct ls_core_params {
     uint8_t ignore_sb;     /* pc.ignore_sb: continue with exactly half of the weight */
     uint8_t low_on_space;  /* this node is low on memory, or on disk space for the log */
     uint8_t may_differ;    /* a DDL mismatch puts its database in doubt (rules 22 and 33) */
+    uint8_t stalled;       /* the leader is to record ls_member.stalled for this node */
     uint8_t unwilling;     /* takes no writes (read_only), so prefers not to lead */
     uint8_t write_ability; /* enum ls_write_ability (rule 63) */
     uint8_t proxy_checked; /* a proxy checks whether this node is the writer */
@@ -449,7 +450,7 @@ struct ls_core_status {
     uint32_t pending;            /* own submissions not yet committed */
     size_t buffered;             /* large payloads that this node tracks */
     bool read_lease;             /* this node holds one (rule 32) */
-    bool split_brain;            /* leader: another primary component has this cluster's name */
+    bool split_brain;            /* another primary component has this cluster's name */
     bool superseded;             /* it knows of a takeover that its log lacks (rule 50) */
     const char *switching_to;    /* of a switchover whose entry or withdrawal is open; or "" */
     uint64_t switch_withdrawals; /* how many this node has begun (rule 49) */

@@ -60,13 +60,14 @@ static bool is_barred(const struct ls_core *c)
 
 bool core_ddl_recovery_is_eligible(const struct ls_core *c)
 {
-    return c->ddl.interrupted && core_quorum_votes(c, &c->me.id) && !is_barred(c);
+    return c->ddl.interrupted && core_quorum_votes_as_member(c, &c->me.id) && !is_barred(c);
 }
 
 bool core_ddl_recovery_defers(const struct ls_core *c)
 {
-    if (c->ddl.chosen && core_is_joining(c) && is_barred(c)) {
-        return true; /* the log that it has just adopted names other databases */
+    if (c->ddl.chosen && core_is_joining(c) &&
+        (is_barred(c) || !core_quorum_votes_as_member(c, &c->me.id))) {
+        return true; /* the log that it has just adopted names other databases, or removes it */
     }
     for (uint32_t i = 0; c->params.may_differ && i < c->latest.count; i++) {
         const struct ls_member *m = &c->latest.members[i];

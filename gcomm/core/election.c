@@ -27,6 +27,7 @@
 #include "gcomm/core/read_grant.h"
 #include "gcomm/core/store.h"
 #include "gcomm/core/submit.h"
+#include "gcomm/core/tiebreaker.h"
 
 #include <string.h>
 
@@ -183,6 +184,7 @@ static void start_vote(struct ls_core *c, bool forcing)
 
     LS_ASSERT(c->role != LS_ROLE_IDLE && c->role != LS_ROLE_LEFT);
     LS_ASSERT(!c->me.no_data);
+    LS_ASSERT(forcing || core_quorum_votes(c, &c->me.id));
     c->candidate.pre_vote = false;
     core_follower_set_term(c, next_term(c)); /* makes it a follower for a moment */
     c->epoch.forcing = forcing;
@@ -297,11 +299,24 @@ static bool awaits_answers(const struct ls_core *c)
     return false;
 }
 
-/* Counts the votes, and advances the campaign: from pre-vote to vote, to catch-up, to leading. */
-static void try_win(struct ls_core *c)
+/* The voter with the highest log, if that is higher than ours; else NULL. */
+static const struct peer *find_higher_log(const struct ls_core *c)
 {
     const struct peer *best = NULL;
 
+    for (uint32_t i = 0; i < c->peer_count; i++) {
+        const struct peer *p = &c->peers[i];
+        if (p->vote.granted && !core_epoch_is_past(c, p) &&
+            ls_log_pos_is_higher(&p->vote.pos, best == NULL ? &c->last : &best->vote.pos)) {
+            best = p;
+        }
+    }
+    return best;
+}
+
+/* Counts the votes, and advances the campaign: from pre-vote to vote, to catch-up, to leading. */
+static void try_win(struct ls_core *c)
+{
     LS_ASSERT(c->role == LS_ROLE_CANDIDATE);
     if (c->epoch.forcing ? !core_epoch_may_force(c) : !core_election_may_campaign(c)) {
         core_follower_become(c, &ls_uuid_zero); /* the adopted log says that we were removed */
@@ -322,13 +337,7 @@ static void try_win(struct ls_core *c)
         start_vote(c, false);
         return;
     }
-    for (uint32_t i = 0; i < c->peer_count; i++) {
-        const struct peer *p = &c->peers[i];
-        if (p->vote.granted && !core_epoch_is_past(c, p) &&
-            ls_log_pos_is_higher(&p->vote.pos, best == NULL ? &c->last : &best->vote.pos)) {
-            best = p;
-        }
-    }
+    const struct peer *best = find_higher_log(c);
     if (best != NULL) {
         start_catchup(c, best);
     } else {
@@ -391,6 +400,22 @@ static bool has_leader_of(const struct ls_core *c, const struct ls_msg *m)
     return c->last.term >= m->term && (m->flags & LS_VOTE_FORCE) == 0;
 }
 
+/* Whether a candidate that knows of too few commits to fetch our log may still try. */
+static bool may_adopt_anyway(const struct ls_core *c, const struct ls_uuid *candidate,
+                             const struct ls_msg *m)
+{
+    return core_quorum_votes_as_member(c, candidate) ||
+           (core_quorum_votes(c, candidate) && m->u.vote.pos.index >= c->base.index);
+}
+
+/* The tiebreaker leads only where no member with a higher log can (rule 71). */
+static bool leads_before(const struct ls_core *c, const struct ls_uuid *candidate,
+                         const struct ls_msg *m)
+{
+    return (m->flags & LS_VOTE_FORCE) == 0 && ls_config_is_tiebreaker(&c->latest, candidate) &&
+           ls_log_pos_is_higher(&c->last, &m->u.vote.pos) && core_election_may_campaign(c);
+}
+
 void core_election_on_vote_req(struct ls_core *c, const struct ls_uuid *from,
                                const struct ls_msg *m)
 {
@@ -419,11 +444,13 @@ void core_election_on_vote_req(struct ls_core *c, const struct ls_uuid *from,
          * (Raft section 3.6.3). */
     } else if (ls_log_pos_is_higher(&c->last, &m->u.vote.pos) &&
                m->u.vote.commit < core_reach_archived(c) &&
-               (core_election_may_campaign(c) || !core_quorum_votes(c, from))) {
+               (core_election_may_campaign(c) || !may_adopt_anyway(c, from, m))) {
         /* Refuse. The candidate would have to adopt our log, which does not reach back to its
          * commit index, or only with the archive. Either this node can campaign itself, or the
          * candidate was removed. Each campaign of a removed node would raise our term for nothing,
          * before the voters that must win have campaigned once. */
+    } else if (leads_before(c, from, m)) {
+        /* Refuse. The candidate may be far behind, and this node campaigns too. */
     } else if (m->u.vote.pre) {
         granted = m->term > c->term && (!leader_alive || m->u.vote.transfer);
     } else if (!leader_alive || m->u.vote.transfer) {
@@ -604,6 +631,10 @@ void core_election_win(struct ls_core *c)
 {
     LS_ASSERT(c->role == LS_ROLE_CANDIDATE && !c->candidate.pre_vote);
     LS_ASSERT(ls_uuid_equal(&c->vote, &c->me.id));
+    LS_ASSERT(!core_needs_sst(c) && !c->awaits_data);
+    /* Rule 12: a quorum has voted, and this log is the highest of theirs. */
+    LS_ASSERT(c->epoch.forcing || core_quorum_majority(c, has_granted));
+    LS_ASSERT(find_higher_log(c) == NULL);
     c->role = LS_ROLE_LEADER;
     c->leader_id = c->me.id;
     c->candidate.transfer = false;
@@ -631,6 +662,7 @@ void core_election_win(struct ls_core *c)
         p->wants_weight = false;
         core_submit_forget_ids(p);
     }
+    core_tiebreaker_review(c);
     core_placement_reset(c);
     core_read_grant_elected(c);
     core_lease_reset(c);

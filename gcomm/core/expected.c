@@ -20,7 +20,24 @@ static void drop(struct ls_config *c, uint32_t at)
     memset(&c->missing[c->missing_count], 0, sizeof(c->missing[0]));
 }
 
-static void add(struct ls_config *c, const struct ls_member *m, enum ls_absence absence)
+/* The log of a learner or an early voter may begin after entries that it needs to certify by
+ * itself. A node that was stopped or evicted has given its vote up. */
+static bool keeps_vote(const struct ls_config *before, const struct ls_member *m,
+                       enum ls_absence absence)
+{
+    return (absence == LS_ABSENCE_FAILED || absence == LS_ABSENCE_OUTAGE) && !m->early_vote &&
+           ls_member_votes(m, ls_config_weight(before)) > 0;
+}
+
+/* The missing nodes may have commits that a new epoch lacks. */
+static void end_votes(struct ls_config *c)
+{
+    for (uint32_t i = 0; i < c->missing_count; i++) {
+        c->missing[i].votes = 0;
+    }
+}
+
+static void add(struct ls_config *c, const struct ls_member *m, enum ls_absence absence, bool votes)
 {
     if (c->missing_count == LS_MAX_MEMBERS) {
         drop(c, 0);
@@ -29,6 +46,7 @@ static void add(struct ls_config *c, const struct ls_member *m, enum ls_absence 
 
     *entry = (struct ls_missing){.id = m->id,
                                  .absence = (uint8_t)absence,
+                                 .votes = votes,
                                  .weight = m->weight,
                                  .no_data = m->no_data,
                                  .replica = m->replica,
@@ -111,9 +129,12 @@ void ls_expected_follow(const struct ls_config *before, struct ls_config *next,
             enum ls_absence absence = why(ctx, m, next);
 
             if (absence != LS_ABSENCE_NONE) {
-                add(next, m, absence);
+                add(next, m, absence, keeps_vote(before, m, absence));
             }
         }
+    }
+    if (next->format < LS_FORMAT_TIEBREAKER || !ls_uuid_equal(&before->epoch_id, &next->epoch_id)) {
+        end_votes(next);
     }
     take_returns(next, is_new);
     while (next->count + next->missing_count > LS_MAX_MEMBERS) {

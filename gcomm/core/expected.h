@@ -1,5 +1,6 @@
 /* The nodes that the cluster expects (rule 40): which members count as such, and which of them are
- * missing. Pure functions of two consecutive configurations. No quorum depends on them. */
+ * missing. Pure functions of two consecutive configurations. They also note which missing nodes
+ * have kept their votes (rule 71). */
 #ifndef LS_CORE_EXPECTED_H
 #define LS_CORE_EXPECTED_H
 

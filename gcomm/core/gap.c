@@ -22,13 +22,16 @@ void core_gap_note(struct ls_core *c, const struct ls_entry *e)
  * that admitted it. */
 static bool has_voted_with_all_written(struct ls_core *c, const struct ls_uuid *id)
 {
-    uint64_t admitted = ls_config_find(&c->latest, id)->incarnation;
+    const struct ls_member *m = ls_config_find(&c->latest, id);
     const struct peer *p = core_peers_find(c, id);
 
-    if (ls_uuid_equal(id, &c->me.id)) {
-        return c->me.incarnation == admitted;
+    if (m == NULL) {
+        return false; /* the tiebreaker, whose process the log does not name */
     }
-    return p != NULL && p->vote.granted && p->incarnation == admitted;
+    if (ls_uuid_equal(id, &c->me.id)) {
+        return c->me.incarnation == m->incarnation;
+    }
+    return p != NULL && p->vote.granted && p->incarnation == m->incarnation;
 }
 
 /* A log that ends in a filler may have only a part of the previous leader's gap. */

@@ -64,6 +64,7 @@ struct peer_progress {
     bool nonprimary; /* its server was shown a non-primary view */
     bool unwilling;  /* it prefers not to lead */
     bool low_on_space;
+    bool stalled;              /* LS_ACK_STALLED */
     bool in_sst;               /* LS_ACK_IN_SST */
     bool reader_known, reader; /* it has sent an ACK; LS_ACK_READER of the last */
 };
@@ -72,6 +73,7 @@ struct peer_progress {
  * notes there what the last JOIN said, to choose a recovery source (rule 22, interrupted DDL). */
 struct peer_join {
     bool wanted;
+    int64_t wanted_us;   /* since when `wanted` is set */
     int64_t welcomed_us; /* when WELCOME went out on this connection; 0: not */
     int64_t rebased_us;  /* the same, for LS_WELCOME_VOTER */
     bool need_state;
@@ -378,8 +380,10 @@ struct candidate_state {
 struct leader_state {
     bool append_due; /* leader: something to send */
     int64_t since_us;
-    uint64_t led_term;    /* the last term that this node led */
-    struct pace own_pace; /* the leader's own log, as for a peer */
+    uint64_t led_term;     /* the last term that this node led */
+    struct pace own_pace;  /* the leader's own log, as for a peer */
+    bool restates;         /* the configuration is to be ordered once more; see tiebreaker.c */
+    bool needs_tiebreaker; /* the members do not commit by themselves */
 
     /* The commit index of at least one election timeout ago; UINT64_MAX until there is one. A
      * learner that holds this much keeps pace. commit_sample is its next value. */

@@ -61,6 +61,11 @@ static const char *check_configs(const struct ls_core *c)
     REQUIRE(c->latest.view <= c->old.view + 1 || c->latest.previous.count == 0 ||
             c->latest.previous.view == c->old.view);
     REQUIRE(c->old.format <= c->latest.format);
+    for (uint32_t i = 0; i < c->latest.missing_count; i++) { /* rule 71 */
+        const struct ls_missing *m = &c->latest.missing[i];
+
+        REQUIRE(!m->votes || m->absence == LS_ABSENCE_FAILED || m->absence == LS_ABSENCE_OUTAGE);
+    }
     return NULL;
 }
 

@@ -18,6 +18,7 @@
 #include "gcomm/core/reconfigure.h"
 #include "gcomm/core/roles.h"
 #include "gcomm/core/store.h"
+#include "gcomm/core/tiebreaker.h"
 
 #include <string.h>
 
@@ -296,11 +297,13 @@ static void send_to(struct ls_core *c, struct peer *p, uint64_t held_from)
     if (!p->up || cannot_serve(c, p)) {
         return;
     }
-    if (m == NULL) {
+    if (m == NULL && !core_tiebreaker_is_needed(c, p)) {
         /* It is only in the pending configuration, and gets WELCOME once that is committed. */
         return;
     }
-    if (m->role == LS_MEMBER_LEARNER) {
+    if (m == NULL) {
+        verdicts = true; /* and with them the large payloads, which origins send only to members */
+    } else if (m->role == LS_MEMBER_LEARNER) {
         /* A learner gets only certified entries, with their results, because its certification
          * index starts in the middle of the log. One whose promotion is pending has had everything
          * from before its admission, and the quorum now waits for it, so it gets all entries. */
@@ -328,7 +331,8 @@ void core_leader_flush(struct ls_core *c, uint64_t held_from)
     }
     c->leader.append_due = held_from != 0;
     for (uint32_t i = 0; i < c->peer_count; i++) {
-        if (core_peers_is_member(c, &c->peers[i].id)) {
+        if (core_peers_is_member(c, &c->peers[i].id) ||
+            core_tiebreaker_is_needed(c, &c->peers[i])) {
             send_to(c, &c->peers[i], held_from);
         }
     }
@@ -417,6 +421,7 @@ void core_leader_on_ack(struct ls_core *c, struct peer *p, const struct ls_msg *
         p->progress.delivered = m->u.ack.delivered;
         p->progress.unwilling = (m->flags & LS_ACK_UNWILLING) != 0;
         p->progress.low_on_space = (m->flags & LS_ACK_LOW_ON_SPACE) != 0;
+        p->progress.stalled = (m->flags & LS_ACK_STALLED) != 0;
         p->progress.in_sst = (m->flags & LS_ACK_IN_SST) != 0;
         p->progress.reader_known = true;
         p->progress.reader = (m->flags & LS_ACK_READER) != 0;
@@ -622,7 +627,7 @@ void core_leader_tick(struct ls_core *c)
     core_lease_tick(c);
     for (uint32_t i = 0; i < c->peer_count; i++) {
         struct peer *p = &c->peers[i];
-        if (p->up && ls_config_find(&c->old, &p->id) != NULL &&
+        if (p->up && (ls_config_find(&c->old, &p->id) != NULL || core_tiebreaker_is_needed(c, p)) &&
             (lacks_commit_index(c, p) ||
              c->now_us - p->progress.sent_us >= c->params.heartbeat_us)) {
             core_leader_heartbeat(c, p);

@@ -29,6 +29,7 @@
 #include "gcomm/core/site.h"
 #include "gcomm/core/store.h"
 #include "gcomm/core/submit.h"
+#include "gcomm/core/tiebreaker.h"
 #include "gcomm/core/trust.h"
 
 #include <stdio.h>
@@ -42,7 +43,12 @@ void core_members_propose_config(struct ls_core *c, struct ls_config *next, bool
     uint32_t size;
     bool ok;
 
+    /* Rule 8: one change at a time, after an entry of this term, and within the epoch. */
     LS_ASSERT(is_bootstrap ? is_view : c->pending_index == 0);
+    LS_ASSERT(is_bootstrap || (c->term_first != 0 && c->commit >= c->term_first));
+    LS_ASSERT(is_bootstrap || ls_uuid_equal(&next->epoch_id, &c->latest.epoch_id));
+    LS_ASSERT(ls_config_votes(next) > 0);
+    LS_ASSERT(!is_bootstrap || ls_config_tiebreaker(next) == NULL); /* rule 71 */
     /* This entry is the whole migration of a cluster that an earlier release has left (rule 27). */
     if (ls_config_is_outdated(next)) {
         next->format = LS_RECORD_FORMAT_LOWEST;
@@ -200,6 +206,7 @@ static struct ls_msg *welcome_to(struct ls_core *c, struct peer *p, bool from_lo
     struct ls_msg *m;
 
     LS_ASSERT(c->role == LS_ROLE_LEADER);
+    LS_ASSERT(joined->index <= c->commit); /* the node may discard its log on this word */
     *copy = *config;
     m = core_send(c, &p->id, LS_MSG_WELCOME);
     m->u.welcome.from_log = from_log;
@@ -355,6 +362,7 @@ void core_members_config_committed(struct ls_core *c, const struct ls_config *be
     if (c->role != LS_ROLE_LEADER) {
         return;
     }
+    core_tiebreaker_committed(c, before);
     for (uint32_t i = 0; i < before->count; i++) {
         struct peer *p = core_peers_find(c, &before->members[i].id);
         if (p != NULL && ls_config_find(&c->committed, &p->id) == NULL) {
@@ -366,7 +374,8 @@ void core_members_config_committed(struct ls_core *c, const struct ls_config *be
         core_members_transfer_to_best(c);
         return;
     }
-    if (me == NULL || me->role != LS_MEMBER_VOTER) {
+    if (me != NULL ? me->role != LS_MEMBER_VOTER
+                   : !ls_config_is_tiebreaker(&c->committed, &c->me.id)) {
         /* This node was elected under an older configuration. The new one takes its vote away. */
         core_members_transfer_to_best(c);
         core_follower_become(c, &ls_uuid_zero);
@@ -444,7 +453,7 @@ void core_members_on_join(struct ls_core *c, struct peer *p, const struct ls_msg
         /* A joiner asks all its peers, and only a leader admits it. Without a leader, a removed
          * node would hear nothing from us, since only voters are asked for votes. So it is sent our
          * epoch. */
-        if (!core_is_primary(c) && !core_quorum_votes(c, &p->id)) {
+        if (!core_is_primary(c) && !core_quorum_votes_as_member(c, &p->id)) {
             core_epoch_send(c, &p->id);
         }
         return;
@@ -481,6 +490,7 @@ void core_members_on_join(struct ls_core *c, struct peer *p, const struct ls_msg
         (m->flags & LS_JOIN_LINEAGE) != 0 ? m->u.join.lineage : (struct ls_lineage){0};
     p->join.last_commit =
         (m->flags & LS_JOIN_COMMIT) != 0 ? m->u.join.last_commit : (struct ls_log_pos){0};
+    p->join.wanted_us = p->join.wanted ? p->join.wanted_us : c->now_us;
     p->join.wanted = true;
     core_reconfigure_propose(c);
 }
@@ -508,13 +518,14 @@ static void follow(struct ls_core *c, const struct ls_uuid *leader)
     core_act_role(c);
 }
 
-/* See core_members_rebase_voters(). */
+/* See core_members_rebase_voters(). Only the leader can tell that this node votes: a tiebreaker may
+ * be one by an entry that is neither in this log nor committed yet. */
 static void on_rebase(struct ls_core *c, const struct ls_uuid *from, const struct ls_msg *m)
 {
     const struct ls_log_pos *base = &m->u.welcome.base;
     struct ls_log_pos mine;
 
-    if (!core_needs_sst(c) || !core_quorum_votes(c, &c->me.id) || m->term < c->term ||
+    if (!core_needs_sst(c) || m->term < c->term ||
         !ls_uuid_equal(&m->u.welcome.config->epoch_id, &c->latest.epoch_id) ||
         base->index < c->base.index || /* its log reaches ours */
         (core_store_pos_at(c, base->index, &mine) && ls_hash128_equal(mine.chain, base->chain)) ||
@@ -540,7 +551,7 @@ void core_members_on_welcome(struct ls_core *c, const struct ls_uuid *from, cons
     bool other = c->latest.count > 0 && !ls_uuid_equal(&config->group, &c->latest.group);
     bool rebase = (m->flags & LS_WELCOME_VOTER) != 0;
 
-    if (!core_is_joining(c) || me == NULL || (me->incarnation != c->me.incarnation && !rebase)) {
+    if (!core_is_joining(c) || (!rebase && (me == NULL || me->incarnation != c->me.incarnation))) {
         return;
     }
     if (!is_valid_welcome(m) || (other && m->u.welcome.from_log)) {

@@ -290,6 +290,7 @@ enum ls_ack_flag {
     LS_ACK_READER = 32,
     /* No acknowledgement: `pos` is written, but not synced (rule 57, early commit). */
     LS_ACK_WRITTEN = 64,
+    LS_ACK_STALLED = 128, /* see ls_core_params; from LS_FORMAT_STALLED on */
 };
 
 #endif

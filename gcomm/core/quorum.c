@@ -19,20 +19,27 @@ bool core_quorum_log_is_discarded(const struct ls_core *c)
     return c->last.index < c->config_index && !core_quorum_is_voter(&c->latest, &c->me.id);
 }
 
-bool core_quorum_votes(const struct ls_core *c, const struct ls_uuid *id)
+bool core_quorum_votes_as_member(const struct ls_core *c, const struct ls_uuid *id)
 {
     return core_quorum_is_voter(&c->old, id) ||
            (c->pending_index != 0 && core_quorum_is_voter(&c->latest, id));
 }
 
+bool core_quorum_votes(const struct ls_core *c, const struct ls_uuid *id)
+{
+    return core_quorum_votes_as_member(c, id) || ls_config_is_tiebreaker(&c->old, id) ||
+           (c->pending_index != 0 && ls_config_is_tiebreaker(&c->latest, id));
+}
+
 uint32_t core_quorum_weight(const struct ls_config *config, const struct ls_uuid *id)
 {
     const struct ls_member *m = ls_config_find(config, id);
-    return m == NULL ? 0 : ls_member_votes(m, ls_config_weight(config));
+    return m != NULL ? ls_member_votes(m, ls_config_weight(config))
+                     : ls_config_is_tiebreaker(config, id);
 }
 
-bool core_quorum_majority_of(struct ls_core *c, const struct ls_config *config,
-                             bool (*has)(struct ls_core *c, const struct ls_uuid *id))
+static uint32_t count_members(struct ls_core *c, const struct ls_config *config,
+                              bool (*has)(struct ls_core *c, const struct ls_uuid *id))
 {
     uint32_t raw = ls_config_weight(config);
     uint32_t sum = 0;
@@ -42,7 +49,34 @@ bool core_quorum_majority_of(struct ls_core *c, const struct ls_config *config,
             sum += ls_member_votes(&config->members[i], raw);
         }
     }
-    return 2 * sum > ls_config_votes(config);
+    return sum;
+}
+
+bool core_quorum_members_suffice(struct ls_core *c, const struct ls_config *config,
+                                 bool (*has)(struct ls_core *c, const struct ls_uuid *id))
+{
+    return 2 * count_members(c, config, has) > ls_config_votes(config);
+}
+
+/* No configuration removes a tiebreaker that has gone to another cluster or epoch, and it may still
+ * be heard. */
+static bool breaks_tie(struct ls_core *c, const struct ls_config *config,
+                       bool (*has)(struct ls_core *c, const struct ls_uuid *id))
+{
+    const struct ls_missing *t = ls_config_tiebreaker(config);
+    const struct peer *p = t != NULL ? core_peers_find(c, &t->id) : NULL;
+
+    LS_ASSERT(t == NULL || ls_config_find(config, &t->id) == NULL);
+    return t != NULL && (p == NULL || !core_epoch_is_past(c, p)) && has(c, &t->id);
+}
+
+bool core_quorum_majority_of(struct ls_core *c, const struct ls_config *config,
+                             bool (*has)(struct ls_core *c, const struct ls_uuid *id))
+{
+    const uint32_t twice = 2 * count_members(c, config, has);
+    const uint32_t votes = ls_config_votes(config);
+
+    return twice > votes || (twice == votes && breaks_tie(c, config, has));
 }
 
 bool core_quorum_majority(struct ls_core *c,
@@ -146,10 +180,16 @@ static uint64_t quorum_index(struct ls_core *c, const struct ls_config *config)
         weight[at] = ls_member_votes(&config->members[i], raw);
         n++;
     }
+    uint64_t tied = 0; /* what exactly half of the votes and the tiebreaker hold */
     for (uint32_t i = 0; i < n; i++) {
         sum += weight[i];
         if (2 * sum > total) {
-            return index[i];
+            return index[i] > tied ? index[i] : tied;
+        }
+        const struct ls_missing *t = 2 * sum == total ? ls_config_tiebreaker(config) : NULL;
+        if (t != NULL && tied == 0) {
+            tied = acked_by(c, &t->id);
+            tied = tied < index[i] ? tied : index[i];
         }
     }
     return 0;
@@ -223,6 +263,7 @@ void core_quorum_advance_commit(struct ls_core *c)
         if (n < c->term_first || n <= c->commit) {
             return;
         }
+        LS_ASSERT(c->last.term == c->term && c->term_first <= c->last.index); /* rule 2 */
         core_store_set_commit(c, n); /* may change the configurations, so count again */
     }
 }

@@ -21,6 +21,7 @@
 #include "gcomm/core/roles.h"
 #include "gcomm/core/site.h"
 #include "gcomm/core/store.h"
+#include "gcomm/core/tiebreaker.h"
 #include "gcomm/core/writer.h"
 
 #include <stdio.h>
@@ -254,6 +255,20 @@ static void replace_lost(struct ls_core *c, const struct ls_member *m, struct ls
     }
 }
 
+/* The tiebreaker returns as a voter, or the members would need each other again while it catches
+ * up. It is a learner after all if the voters could then not commit. */
+static void readmit_tiebreaker(struct ls_core *c, struct peer *p, struct ls_config *next)
+{
+    struct ls_member *m = &next->members[ls_config_index_of(next, &p->id)];
+
+    LS_ASSERT(m->role == LS_MEMBER_LEARNER && !m->replica);
+    m->role = LS_MEMBER_VOTER;
+    if (!core_quorum_members_suffice(c, next, core_reconfigure_can_commit)) {
+        m->role = LS_MEMBER_LEARNER;
+    }
+    p->progress.pace.lost = true; /* ack.level=all does not wait for its IST (rule 24) */
+}
+
 /* Admits a node, or a new incarnation of a member. A voter stays one only if it has kept the log
  * with which it voted and acknowledged. */
 static bool admit(struct ls_core *c, struct peer *p, struct ls_config *next)
@@ -280,6 +295,10 @@ static bool admit(struct ls_core *c, struct peer *p, struct ls_config *next)
                             "the cluster has reached its maximum number of members");
         p->join.wanted = false;
         return false;
+    }
+    if (!m.replica && ls_config_is_tiebreaker(&c->latest, &p->id) &&
+        core_reconfigure_can_continue(c, p)) {
+        readmit_tiebreaker(c, p, next);
     }
     return true;
 }
@@ -332,6 +351,38 @@ static bool change_joiners(struct ls_core *c, struct ls_config *next)
         } else {
             changed |= admit(c, p, next);
         }
+    }
+    return changed;
+}
+
+/* A leader that is no member was elected as the tiebreaker. change_nonprimary() admits it. */
+static void add_self(const struct ls_core *c, struct ls_config *next)
+{
+    struct ls_member me = c->me;
+
+    if (ls_config_find(next, &me.id) == NULL) {
+        LS_ASSERT(ls_config_is_tiebreaker(&c->latest, &me.id) && core_is_joining(c));
+        me.role = LS_MEMBER_VOTER;
+        (void)ls_config_add(next, &me);
+    }
+}
+
+/* Records which members are stalled, so that all nodes choose the same donor (rule 14). */
+static bool change_stalls(const struct ls_core *c, struct ls_config *next)
+{
+    bool changed = false;
+
+    for (uint32_t i = 0; next->format >= LS_FORMAT_STALLED && i < next->count; i++) {
+        struct ls_member *m = &next->members[i];
+        const struct peer *p = core_peers_find(c, &m->id);
+        const uint8_t before = m->stalled;
+
+        if (ls_uuid_equal(&m->id, &c->me.id)) {
+            m->stalled = c->params.stalled != 0;
+        } else if (p != NULL && p->progress.reader_known && p->incarnation == m->incarnation) {
+            m->stalled = p->progress.stalled;
+        }
+        changed |= m->stalled != before;
     }
     return changed;
 }
@@ -453,10 +504,9 @@ static bool has_possible_leader(const struct ls_core *c, const struct ls_config 
     return false;
 }
 
-/* Whether the member can acknowledge a new entry: it is alive, and our log has what it lacks.
- * Otherwise it must become a learner and receive an SST. That change needs a commit itself, so a
- * quorum that depended on this member would wait for ever. */
-static bool can_commit(struct ls_core *c, const struct ls_uuid *id)
+/* A member whose entries our log lacks must become a learner and receive an SST. That change needs
+ * a commit itself, so a quorum that depended on this member would wait for ever. */
+bool core_reconfigure_can_commit(struct ls_core *c, const struct ls_uuid *id)
 {
     const struct peer *p = core_peers_find(c, id);
 
@@ -472,11 +522,15 @@ void core_reconfigure_propose(struct ls_core *c)
     bool is_view;
     bool changed;
 
-    if (c->role == LS_ROLE_LEADER && !core_quorum_majority(c, can_commit)) {
+    if (c->role != LS_ROLE_LEADER) {
+        return;
+    }
+    core_tiebreaker_review(c);
+    if (!core_quorum_majority(c, core_reconfigure_can_commit)) {
         core_members_rebase_voters(c);
     }
-    if (c->role != LS_ROLE_LEADER || c->pending_index != 0 || c->term_first == 0 ||
-        c->commit < c->term_first || core_is_removed(c)) {
+    if (c->pending_index != 0 || c->term_first == 0 || c->commit < c->term_first ||
+        core_is_removed(c)) {
         return;
     }
     if (core_is_leaving(c) && core_members_is_last(c)) {
@@ -488,7 +542,8 @@ void core_reconfigure_propose(struct ls_core *c)
         return;
     }
     next = c->latest;
-    if (core_quorum_majority_of(c, &c->old, can_commit) && core_site_switch(c, &next)) {
+    if (core_quorum_majority_of(c, &c->old, core_reconfigure_can_commit) &&
+        core_site_switch(c, &next)) {
         core_members_propose_config(c, &next, false, false);
         return;
     }
@@ -499,6 +554,7 @@ void core_reconfigure_propose(struct ls_core *c)
         is_view |= ls_config_count_without_replicas(&next) > 1 &&
                    may_remove_leaver(c, c->leave_us) && ls_config_remove(&next, &c->me.id);
     } else {
+        add_self(c, &next);
         is_view |= change_joiners(c, &next);
         is_view |= change_nonprimary(c, &next);
     }
@@ -508,20 +564,25 @@ void core_reconfigure_propose(struct ls_core *c)
         next = c->latest;
         is_view = false;
     }
+    if (core_tiebreaker_holds_back(c, &next)) {
+        return;
+    }
     is_view |= core_plan_needs_view(c);
     changed = core_member_requests_apply_weights(c, &next);
     changed |= core_format_apply(c, &next);
     changed |= core_readers_apply(c, &next);
+    changed |= change_stalls(c, &next);
     changed |= !is_view && core_roles_demote(c, &next);
     changed |= core_early_vote_review(c, &next);
     changed |= core_missing_has_request(c);
     changed |= core_plan_has_request(c);
+    changed |= c->leader.restates;
     changed |= core_writer_appoint(c, &next);
     if (!is_view && !change_promotions(c, &next) && !changed) {
         return;
     }
-    if (!core_quorum_majority_of(c, &c->old, can_commit) ||
-        !core_quorum_majority_of(c, &next, can_commit)) {
+    if (!core_quorum_majority_of(c, &c->old, core_reconfigure_can_commit) ||
+        !core_quorum_members_suffice(c, &next, core_reconfigure_can_commit)) {
         return;
     }
     if (is_view) {

@@ -17,5 +17,7 @@ bool core_reconfigure_can_continue(struct ls_core *c, const struct peer *p);
 /* Finds where a joiner's new log starts: at the commit cut. False: our log starts later. */
 bool core_reconfigure_find_joiner_base(struct ls_core *c, struct ls_log_pos *base);
 void core_reconfigure_postpone_join(struct ls_core *c, struct peer *p);
+/* Whether the node can acknowledge a new entry: it is alive, and our log has what it lacks. */
+bool core_reconfigure_can_commit(struct ls_core *c, const struct ls_uuid *id);
 
 #endif

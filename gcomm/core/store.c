@@ -213,7 +213,7 @@ void core_store_truncate(struct ls_core *c, uint64_t index)
 {
     struct ls_log_pos keep;
 
-    LS_ASSERT(index > c->commit);
+    LS_ASSERT(index > c->commit && c->role != LS_ROLE_LEADER); /* a leader only appends */
     if (!core_store_pos_at(c, index - 1, &keep)) {
         core_members_left(c, "the write-set log cannot be read where it must be truncated. Check "
                              "the disk and restart this node");

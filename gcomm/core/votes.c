@@ -71,6 +71,7 @@ void ls_votes_move(const struct ls_config *before, struct ls_config *next, const
         struct ls_missing *m = &next->missing[i];
 
         m->replica = is_replica_under(before, site, m->site, m->replica, m->stays_replica);
+        m->votes = m->votes && !m->replica;
     }
     (void)snprintf(next->primary_site, sizeof(next->primary_site), "%s", ls_site_name(site));
 }

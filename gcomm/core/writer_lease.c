@@ -193,7 +193,8 @@ void core_writer_lease_peer_down(struct ls_core *c, struct peer *p)
 
 static uint32_t votes_lost(const struct ls_config *from, const struct ls_config *to)
 {
-    uint32_t lost = 0;
+    const struct ls_missing *tiebreaker = ls_config_tiebreaker(from);
+    uint32_t lost = tiebreaker != NULL && core_quorum_weight(to, &tiebreaker->id) == 0;
 
     for (uint32_t i = 0; i < from->count; i++) {
         uint32_t had = core_quorum_weight(from, &from->members[i].id);

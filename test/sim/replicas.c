@@ -168,7 +168,10 @@ static void check_quorum(struct ls_world *w, const struct ls_config *c, const st
             held += may_hold(w, m, e) ? m->weight : 0;
         }
     }
-    if (weight > 0 ? 2 * held <= weight : 2 * holders <= voters) {
+    const struct ls_missing *t = ls_config_tiebreaker(c);
+    const uint32_t tie = t != NULL && may_hold(w, &(struct ls_member){.id = t->id}, e);
+
+    if (weight > 0 ? 2 * held + tie <= weight : 2 * holders + tie <= voters) {
         ls_oracle_fail(&w->oracle, "voters: index %" PRIu64 " is decided, and %u of %u have it",
                        e->index, holders, voters);
     }

@@ -93,6 +93,10 @@ static void put_entry(struct out *o, const struct ls_entry *e)
                 c.members[i].early_vote                ? "(early)"
                 : c.members[i].role == LS_MEMBER_VOTER ? ""
                                                        : "(learner)");
+            put(o, "%s", c.members[i].stalled ? "(stalled)" : "");
+        }
+        if (ls_config_tiebreaker(&c) != NULL) {
+            put(o, ", tiebreaker %s", id_name(o, &ls_config_tiebreaker(&c)->id));
         }
         put(o, "]");
     }

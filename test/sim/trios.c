@@ -99,10 +99,12 @@ static void bring_back(struct ls_node *n, const struct ls_node *survivor)
     n->start_at = w->now;
 }
 
-/* The last node must go on alone, until the one that has stopped is back. */
+/* Once the failed node is out of the view, the last node must go on alone, until the one that has
+ * stopped is back. */
 static bool stop_and_start(struct ls_node *n, const struct ls_node *failed)
 {
     struct ls_world *w = n->world;
+    struct ls_core_status st;
 
     ls_world_trace(w, n, "--- leaves");
     ls_host_leave(n);
@@ -110,8 +112,12 @@ static bool stop_and_start(struct ls_node *n, const struct ls_node *failed)
         n->start_at = LS_SIM_NEVER;
         run_for(w, bit(failed), 1000);
     }
+    run_for(w, bit(failed) | bit(n), STEP_US);
+    ls_core_get_status(third(n, failed)->core, &st);
+    /* This network may lose the last acknowledgement of a process that ends. */
+    const bool unconfirmed = st.config->count == 1 && st.old->count > 1;
     const uint64_t before = w->oracle.order_count;
-    for (int64_t end = w->now + LIMIT_US; w->oracle.acked_index <= before;) {
+    for (int64_t end = w->now + LIMIT_US; !unconfirmed && w->oracle.acked_index <= before;) {
         if (w->now >= end || w->oracle.failed) {
             ls_oracle_fail(&w->oracle, "trio: the last node does not serve after node %d has left",
                            n->slot);
@@ -150,7 +156,7 @@ static bool is_well_and_equal(const struct ls_world *w)
     bool equal = ls_hands_all_well(w);
 
     for (uint32_t i = 0; equal && i < w->config.count; i++) {
-        equal = w->config.members[i].weight == w->config.members[0].weight;
+        equal = w->config.members[i].weight == w->config.members[0].weight && !w->nodes[i].leaving;
     }
     return equal;
 }
@@ -162,8 +168,15 @@ static struct ls_node *take_turn(struct ls_node *first)
     struct ls_node *second = &w->nodes[(first->slot + ls_world_between(w, 1, 2)) % NODES];
     struct ls_node *survivor = third(first, second);
 
-    run_for(w, bit(first), ls_world_between(w, 0, ls_world_chance(w, 0.3) ? 20000000 : 4000000));
-    if (!survivor->arbiter && ls_world_chance(w, 0.2) && !stop_and_start(second, first)) {
+    if (ls_world_chance(w, 0.8)) { /* else the first one may still be in the view */
+        for (int64_t end = w->now + LIMIT_US;
+             w->config.count == NODES && w->now < end && !w->oracle.failed;) {
+            run_for(w, bit(first), STEP_US);
+        }
+    }
+    run_for(w, bit(first), ls_world_between(w, 0, ls_world_chance(w, 0.3) ? 20000000 : 2000000));
+    if (!survivor->arbiter && w->config.count < NODES && ls_world_chance(w, 0.2) &&
+        !stop_and_start(second, first)) {
         return NULL;
     }
     fail(second);
@@ -175,7 +188,7 @@ static struct ls_node *take_turn(struct ls_node *first)
         return_empty(first, second);
         return NULL;
     }
-    run_for(w, bit(first) | bit(second), ls_world_between(w, 0, 8000000));
+    run_for(w, bit(first) | bit(second), ls_world_between(w, STEP_US, 8000000));
     if (!has_possible_leader(first, survivor)) {
         return NULL;
     }

@@ -1,5 +1,5 @@
-/* Three voters that fail in turn. The run's last check has all nodes back, so it cannot see two that
- * wait for the third (rule 71). */
+/* Three voters that fail in turn. The run's last check has all nodes back, so it cannot see two
+ * that wait for the third (rule 71). */
 #ifndef LS_SIM_TRIOS_H
 #define LS_SIM_TRIOS_H
 

@@ -8,8 +8,8 @@
 #include "test/sim/replicas.h"
 #include "test/sim/server.h"
 #include "test/sim/sites.h"
-#include "test/sim/workload.h"
 #include "test/sim/trios.h"
+#include "test/sim/workload.h"
 #include "test/sim/writers.h"
 #include "wsrep/base/assert.h"
 
