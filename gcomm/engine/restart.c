@@ -209,6 +209,20 @@ bool engine_restart_is_active(const struct ls_engine *e)
     return !ls_uuid_is_zero(&e->restart.own.id) && e->restart.last.outcome != LS_RESTART_ELECTION;
 }
 
+/* The tiebreaker is in no roster (rule 71). With it, this node could resume the old epoch while the
+ * source begins a new one. */
+bool engine_restart_ignores(const struct ls_engine *e, const struct ls_uuid *peer)
+{
+    const struct ls_uuid *choice = &e->restart.choice;
+    struct ls_core_status st;
+
+    if (ls_uuid_is_zero(choice) || ls_uuid_equal(choice, &e->identity.id)) {
+        return false;
+    }
+    ls_core_get_status(e->core, &st);
+    return ls_config_is_tiebreaker(st.config, peer) || ls_config_is_tiebreaker(st.old, peer);
+}
+
 /* ---- the decision ---- */
 
 static const char *name_of(uint32_t tag, const struct ls_config *latest,
@@ -274,8 +288,10 @@ static void decide(struct ls_engine *e, const struct ls_core_status *st,
     const struct ls_config *latest = r->former != NULL ? &r->former->latest : st->config;
     const struct ls_config *old = r->former != NULL ? &r->former->old : st->old;
     const struct ls_restart_decision d = ls_restart_decide(all, count, latest, old);
+    /* With the tiebreaker, the logs may be a quorum after all. */
+    const bool is_led = st->majority && !ls_uuid_is_zero(&st->leader);
 
-    if (d.source != NULL && ls_uuid_is_zero(&r->choice)) {
+    if (d.source != NULL && ls_uuid_is_zero(&r->choice) && !is_led) {
         r->choice = d.source->id;
         engine_reports_send_soon(e);
     }

@@ -1,8 +1,10 @@
 /* Ranks survivors by their logs, and works out what a recovery from one of them loses. */
 #include "plugin/ctl/cluster/survivors.h"
 
+#include "plugin/ctl/cluster/facts.h"
 #include "plugin/ctl/cluster/members.h"
 #include "plugin/problems/list.h"
+#include "plugin/problems/missing.h"
 
 #include <math.h>
 #include <stdlib.h>
@@ -34,6 +36,18 @@ static json_t *with_place(json_t *survivor, const struct ls_ctl_node *n)
     return survivor;
 }
 
+static void add_tiebreaker(json_t *survivor, const struct ls_ctl_node *n)
+{
+    const struct ls_facts facts = ls_ctl_facts(n);
+    json_auto_t *missing = ls_missing_nodes(&facts, json_object_get(survivor, "members"));
+
+    LS_EACH_JSON (m, missing) {
+        if (ls_ctl_json_true(m, "tiebreaker")) {
+            json_object_set(survivor, "tiebreaker", json_object_get(m, "uuid"));
+        }
+    }
+}
+
 json_t *ls_ctl_survivor_of(const struct ls_ctl_node *n)
 {
     json_t *log = ls_ctl_status_json(n, "lockstep_log_position"), *problems = json_array();
@@ -55,6 +69,7 @@ json_t *ls_ctl_survivor_of(const struct ls_ctl_node *n)
         ls_ctl_members(n));
     json_object_set_new(survivor, "may_differ",
                         json_boolean(ls_ctl_status_is(n, "lockstep_may_differ", "ON")));
+    add_tiebreaker(survivor, n);
     return with_place(survivor, n);
 }
 
@@ -134,10 +149,13 @@ static bool is_left_behind(const json_t *member, const json_t *source)
             (ls_ctl_json_true(source, "replica") && ls_row_votes(member)));
 }
 
-/* As in gcomm/core/config.c: if all weights are zero, each voter counts as one. */
+/* As in gcomm/core/config.c: if all weights are zero, each voter counts as one, and the tiebreaker
+ * decides a tie. `newest` is the survivor whose members count. */
 static void add_membership(json_t *o, const json_t *survivors, const json_t *source,
-                           const json_t *members)
+                           const json_t *newest)
 {
+    const json_t *members = json_object_get(newest, "members");
+    const json_t *tiebreaker = find_member(survivors, ls_ctl_json_get(newest, "tiebreaker"));
     int64_t weight[2] = {0}, voters[2] = {0}; /* of the absent and of the present */
     json_t *missing = json_array(), *arbitrators = json_array();
 
@@ -159,9 +177,11 @@ static void add_membership(json_t *o, const json_t *survivors, const json_t *sou
     }
     json_object_set_new(o, "missing", missing);
     json_object_set_new(o, "arbitrators", arbitrators);
+    const int64_t *votes = weight[0] + weight[1] > 0 ? weight : voters;
     json_object_set_new(
         o, "quorum",
-        json_boolean(weight[0] + weight[1] > 0 ? weight[1] > weight[0] : voters[1] > voters[0]));
+        json_boolean(votes[1] + (votes[1] > 0 && ls_ctl_json_true(tiebreaker, "can_vote")) >
+                     votes[0]));
 }
 
 bool ls_ctl_takes_over(const json_t *source)
@@ -216,7 +236,7 @@ json_t *ls_ctl_survivors_assess(const json_t *survivors, const json_t *source)
     if (best != source) {
         json_object_set_new(o, "better", ls_ctl_json_text(ls_ctl_json_get(best, "node")));
     }
-    add_membership(o, survivors, source, json_object_get(newest, "members"));
+    add_membership(o, survivors, source, newest);
     /* In the middle of a switchover, a quorum of one site is none. */
     if (ls_ctl_json_true(newest, "switching") &&
         json_array_size(json_object_get(o, "missing")) > 0) {

@@ -95,6 +95,6 @@ const struct ls_ctl_command ls_ctl_position_command = {
         "`gcache.dir` and `log.key_file` are taken from the server's option files.\n\n"
         "The exit code is 1 if the node must not be bootstrapped. The JSON has `node`, `running`, "
         "`cluster_uuid`, `seqno` (-1 if unknown), `usable`, `may_differ`, `problems`, `notes`, "
-        "`log`, `grastate`, `members` and `peer_addresses`. `recover` reads it.",
+        "`log`, `grastate`, `members`, `tiebreaker` and `peer_addresses`. `recover` reads it.",
     .run = run,
 };

@@ -401,7 +401,10 @@ static json_t *position_json(const struct files *f, const char *datadir)
         f->problems, "notes", f->notes, "sst_in_progress", f->ev.data.interrupted_sst,
         "former_data_kept", f->kept, "grastate", grastate_json(&f->saved), "log", log_json(f),
         "members", members_json(&f->config));
+    const struct ls_missing *tiebreaker = ls_config_tiebreaker(&f->config);
 
+    json_object_set_new(o, "tiebreaker",
+                        tiebreaker != NULL ? uuid_json(&tiebreaker->id) : json_null());
     json_object_set_new(o, "peer_addresses", peer_addresses_json(f));
     json_object_set_new(o, "may_differ", json_boolean(f->may_differ));
     add_place(o, f, datadir);

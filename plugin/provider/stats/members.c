@@ -324,6 +324,9 @@ void ls_members_add_missing_rows(const struct ls_members *all, struct ls_status_
         ls_rows_set_text(row, "uuid", LS_UUID_STR(&m->id));
         ls_rows_set_text(row, "reason", ls_absence_name(m->absence));
         json_object_set_new(row, "arbitrator", json_boolean(m->no_data));
+        if (m == ls_config_tiebreaker(&all->config)) {
+            json_object_set_new(row, "tiebreaker", json_true());
+        }
         if (m->replica) {
             json_object_set_new(row, "replica", json_true());
         }
