@@ -127,6 +127,7 @@ static void on_message(void *ctx, const struct ls_uuid *peer, const struct ls_ms
     struct ls_event ev = {.type = LS_EV_MESSAGE};
 
     if (!engine_joining_may_receive(e, peer, msg) || !engine_trust_may_receive(e, msg) ||
+        (msg->type != LS_MSG_EPOCH && engine_restart_ignores(e, peer)) ||
         (msg->type == LS_MSG_JOIN && !may_request_join(e, peer)) ||
         !engine_disk_full_entries_fit(e, msg)) {
         return;
@@ -287,10 +288,26 @@ static bool is_renewed(const struct ls_engine *e, const struct ls_config *config
     return false;
 }
 
+static void log_tiebreaker(const struct ls_engine *e)
+{
+    struct ls_core_status st;
+
+    ls_core_get_status(e->core, &st);
+    const struct ls_missing *t = ls_config_tiebreaker(st.config);
+    if (t != NULL && !ls_uuid_equal(&t->id, &e->identity.id)) {
+        ls_info("Node %s failed earlier, and has kept its vote. If it still has its data "
+                "directory, starting it can restore the quorum too",
+                t->name);
+    }
+}
+
 /* Logs what the operator can do if waiting does not help. */
 static void log_advice(const struct ls_engine *e, const struct line *missing,
                        const struct line *renewed)
 {
+    if (missing->len > 0) {
+        log_tiebreaker(e);
+    }
     if (!ls_uuid_is_zero(&e->identity.stored_id)) {
         ls_info(
             "This node is on another machine, and joins only a primary component that "
