@@ -50,6 +50,9 @@ static void check_state(struct ls_problems *p, const json_t *row)
         }
     } else if (is(row, "stale") || state[0] == '\0') {
         return;
+    } else if (is(row, "stalled") && !checked) {
+        ls_problems_add(p, LS_LEVEL_ERROR, LS_PROBLEM_MEMBER_NOT_SYNCED, name, "is stalled");
+        ls_problems_detail(p, "'lockstepctl status' on that node names the cause");
     } else if (strcmp(state, "Synced") != 0 && !checked) {
         ls_problems_add(p, strcmp(state, "Error") == 0 ? LS_LEVEL_ERROR : LS_LEVEL_WARNING,
                         LS_PROBLEM_MEMBER_NOT_SYNCED, name, "is %s, not Synced", state);

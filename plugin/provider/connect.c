@@ -101,6 +101,7 @@ static void fill_engine_options(struct ls_provider *p, const struct ls_provider_
         o->alone_at.uuid = ls_uuid_zero;
     }
     o->params.unwilling = p->root->unwilling;
+    o->params.stalled = p->root->stalled;
     o->params.transparent = p->root->transparent_seed = ls_node_transparent_seed(p);
     o->params.other_engines = p->root->engines_seed = (uint8_t)ls_engine_choice_seed(p);
     ls_mutex_lock(&p->lock);

@@ -15,6 +15,7 @@ struct ls_root_context {
     bool may_differ;       /* as the replication engine was last told (rule 33). Under `lock`. */
     bool unwilling;        /* to lead (rule 14). Written under `lock`. */
     enum ls_write_ability write_ability; /* for rule 63 (the writer); the same */
+    bool stalled;                        /* for the other members (rule 14); the same */
     bool proxy_checked;                  /* the same */
     bool disabled;          /* the disabled file exists; the replication engine's thread only */
     bool looked;            /* for that file; the same */

@@ -116,10 +116,15 @@ static void update_params(struct ls_provider *p, struct ls_engine *e, const stru
 {
     bool may_differ = ls_compare_is_in_doubt(p);
     bool checked = ls_proxy_checks_are_steady();
+    /* A write that waits on a replica holds up no reader. */
+    bool stalled = v->stalled || (v->commits_stalled &&
+                                  !ls_config_is_replica(&p->cluster.config, &p->cluster.self));
     struct ls_core_params params;
 
     if (v->unwilling != p->root->unwilling || v->write_ability != p->root->write_ability ||
-        checked != p->root->proxy_checked || may_differ != p->root->may_differ) {
+        checked != p->root->proxy_checked || may_differ != p->root->may_differ ||
+        stalled != p->root->stalled) {
+        p->root->stalled = stalled;
         p->root->unwilling = v->unwilling;
         p->root->write_ability = v->write_ability;
         p->root->proxy_checked = checked;

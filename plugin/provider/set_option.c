@@ -120,6 +120,7 @@ void ls_set_option_fill_params(const struct ls_provider *p, struct ls_core_param
 {
     ls_settings_fill_params(&p->settings, params);
     params->unwilling = p->root->unwilling;
+    params->stalled = p->root->stalled;
     params->write_ability = (uint8_t)p->root->write_ability;
     params->proxy_checked = p->root->proxy_checked;
     params->may_differ = p->root->may_differ;

@@ -10,6 +10,7 @@ struct choice_input {
     const struct ls_uuid *leader;
     const struct ls_sst_request *request;
     const struct ls_member *joiner;
+    bool takes_stalled;
 };
 
 /* What counts for a donor, strongest first. */
@@ -30,7 +31,7 @@ static bool is_eligible(const struct choice_input *in, const struct ls_member *m
 
 static bool is_ready(const struct choice_input *in, const struct ls_member *m)
 {
-    return is_eligible(in, m) && m->state == LS_NODE_SYNCED;
+    return is_eligible(in, m) && m->state == LS_NODE_SYNCED && (!m->stalled || in->takes_stalled);
 }
 
 static bool is_in_site(const struct choice_input *in, const struct ls_member *m)
@@ -44,7 +45,7 @@ static const struct ls_member *find_awaited(const struct choice_input *in)
     for (uint32_t i = 0; i < in->config->count; i++) {
         const struct ls_member *m = &in->config->members[i];
 
-        if (is_eligible(in, m) && is_in_site(in, m) &&
+        if (is_eligible(in, m) && is_in_site(in, m) && !m->stalled &&
             (m->state == LS_NODE_DONOR || m->state == LS_NODE_JOINED ||
              (m->state == LS_NODE_JOINER && m->joined_index < in->joiner->joined_index))) {
             return m;
@@ -212,12 +213,12 @@ static void explain(const struct choice_input *in, int found, bool named, bool e
     }
     r = rank_member(in, (uint32_t)found);
     snprintf(out->line + n, sizeof(out->line) - (size_t)n,
-             ". Selected %d.%u (%s)(SYNCED) as donor. (%s%s%s%s)", found, d->segment, d->name,
+             ". Selected %d.%u (%s)(SYNCED) as donor. (%s%s%s%s%s)", found, d->segment, d->name,
              named ? "named in the list" : "any member", r.ist ? ", can serve IST" : "",
              !r.same_site     ? ", other site"
              : r.same_segment ? ", same segment"
                               : ", other segment",
-             r.not_leader ? "" : ", is the leader");
+             r.not_leader ? "" : ", is the leader", d->stalled ? ", is stalled" : "");
 }
 
 enum ls_rc ls_donor_choose(const struct ls_config *config, const struct ls_donor_facts *facts,
@@ -241,6 +242,10 @@ enum ls_rc ls_donor_choose(const struct ls_config *config, const struct ls_donor
         return LS_E_NOTFOUND;
     }
     found = choose_from_list(&in, &named, &exists, &awaited);
+    if (found < 0 && awaited == NULL) {
+        in.takes_stalled = true;
+        found = choose_from_list(&in, &named, &exists, &awaited);
+    }
     explain(&in, found, named, exists, awaited, out);
     if (found < 0) {
         return exists ? LS_E_BUSY : LS_E_NOTFOUND;

@@ -26,7 +26,8 @@ struct ls_donor_choice {
  * db1.example.com). An empty name (a trailing comma, an empty list) stands for any member. Among
  * those the preference is, in this order: it can serve IST if that is wanted, is in the joiner's
  * site, has its role, is in its segment, is not the leader, has less load, comes first. A donor in
- * another site is not taken while a member of the joiner's site is on its way to SYNCED.
+ * another site is not taken while a member of the joiner's site is on its way to SYNCED. A
+ * stalled member is taken only if the request leads to no other.
  *
  * LS_E_BUSY: no donor is ready; ask again later. LS_E_NOTFOUND: none of the named nodes is a
  * member, or the joiner is not. */

@@ -45,6 +45,9 @@ function describe(member, view) {
     if (member.stale || view.contact !== "live") {
         return { member, level: "unknown", state: "Unknown", current: false, link: "up" };
     }
+    if (member.stalled) {
+        return { member, level: "bad", state: "stalled", current: true, link: "up" };
+    }
     const drained = member.drained || (member.self && view.report !== null && view.report.disabled);
     const well = member.state === "Synced" && !drained;
     const level = member.state === "Error" ? "bad" : well ? "good" : "warning";

@@ -277,6 +277,9 @@ static json_t *row_of(const struct ls_members *all, const struct ls_member *m, b
     }
     const bool has_diverged = self && all->inconsistent && ls_fatal_unable_cause() == NULL;
     ls_rows_set_text(row, "state", ls_node_state_text(has_diverged ? LS_NODE_ERROR : m->state));
+    if (m->stalled) {
+        json_object_set_new(row, "stalled", json_true());
+    }
     json_object_set_new(row, "reachable", json_boolean(ls_members_reaches(all, m)));
     json_object_set_new(row, "stale", json_boolean(ls_members_is_stale(all, m)));
     if (self) {

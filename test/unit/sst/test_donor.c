@@ -115,6 +115,25 @@ static void test_stateless_is_never_chosen(void **state)
     assert_int_equal(choose_named(&c, "n1"), -LS_E_NOTFOUND);
 }
 
+static void test_stalled_is_the_last_choice(void **state)
+{
+    struct ls_config c = make_config(3);
+    struct ls_sst_request any = make_request("");
+
+    c.members[1].stalled = 1;
+    assert_int_equal(choose(&c, NULL, 2, &any), 2); /* although that one is to be spared */
+    assert_int_equal(choose_named(&c, "n1,"), 2);
+    assert_int_equal(choose_named(&c, "n1,n2"), 2);
+    assert_int_equal(choose_named(&c, "n1"), 1);
+    c.members[2].site[0] = 'b';
+    assert_int_equal(choose_named(&c, ""), 2);
+    c.members[1].state = LS_NODE_JOINED; /* nor is it awaited for its site */
+    assert_int_equal(choose_named(&c, ""), 2);
+    c.members[1].state = LS_NODE_SYNCED;
+    c.members[2].stalled = 1;
+    assert_int_equal(choose_named(&c, ""), 1);
+}
+
 static void test_ranking(void **state)
 {
     struct ls_config c = make_config(4);
@@ -271,6 +290,7 @@ int main(void)
         cmocka_unit_test(test_named_by_the_beginning),
         cmocka_unit_test(test_only_synced_with_data),
         cmocka_unit_test(test_stateless_is_never_chosen),
+        cmocka_unit_test(test_stalled_is_the_last_choice),
         cmocka_unit_test(test_ranking),
         cmocka_unit_test(test_sites),
         cmocka_unit_test(test_lines),

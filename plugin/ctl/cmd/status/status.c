@@ -105,6 +105,8 @@ static void add_state(struct ls_ctl_table *t, const json_t *row)
         ls_ctl_cell(t, LS_CTL_BAD, "unreachable");
     } else if (quorum == NULL && ls_ctl_json_true(row, "stale")) {
         ls_ctl_cell(t, LS_CTL_BAD, "unknown");
+    } else if (ls_ctl_json_true(row, "stalled")) {
+        ls_ctl_cell(t, LS_CTL_BAD, "stalled");
     } else {
         ls_ctl_cell(t, strcmp(state, "Synced") == 0 && !drained ? LS_CTL_GOOD : LS_CTL_WARN, "%s%s",
                     state, drained ? ", drained" : "");
