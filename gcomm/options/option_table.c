@@ -193,7 +193,6 @@ const struct ls_option_def ls_provider_option_defs[] = {
     {"rejoin.apply_rate", LS_OPT_INT, QUIET, "100000", AT_LEAST(1)},
     {"rejoin.copy_rate", LS_OPT_SIZE, QUIET, "0", AT_LEAST(0)},
     {"cluster.managed", LS_OPT_BOOL, QUIET, "yes", ANY},
-    {"commit.tag_xids", LS_OPT_BOOL, DYN | QUIET, "no", ANY},
     {"server.patches", LS_OPT_ENUM, QUIET, "auto", ONE_OF("auto|yes|no")},
     {"redo.hook", LS_OPT_BOOL, QUIET, "yes", ANY},
     {"commit.batching", LS_OPT_BOOL, DYN | QUIET, "yes", ANY},

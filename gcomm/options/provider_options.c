@@ -731,7 +731,6 @@ void ls_provider_options_get(struct ls_provider_options *po, struct ls_provider_
                           : strcasecmp(patches, "no") == 0 ? LS_SERVER_PATCHES_NO
                                                            : LS_SERVER_PATCHES_AUTO;
     out->redo_hook = ls_options_get_bool(o, "redo.hook");
-    out->commit_tag_xids = ls_options_get_bool(o, "commit.tag_xids");
     out->commit_batching = ls_options_get_bool(o, "commit.batching");
     out->commit_early = ls_options_get_bool(o, "commit.early");
     out->ack_all = strcasecmp(ls_options_get_text(o, "ack.level"), "all") == 0;

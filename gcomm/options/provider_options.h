@@ -70,7 +70,7 @@ struct ls_provider_settings {
     bool read_lease;            /* read.mode=lease */
     bool read_auto;             /* read.mode=auto */
     bool managed;               /* cluster.managed */
-    bool commit_batching, commit_early, commit_tag_xids;
+    bool commit_batching, commit_early;
     enum ls_patches_setting server_patches;
     bool redo_hook;
     bool ack_all; /* ack.level=all */

@@ -55,7 +55,6 @@ SETTINGS = {
     "flush1-early": Setting(f"flush=1, `{EARLY}`", False, 1, 1, EARLY),
     "safe-unmanaged": Setting(f"Equal safety, `{UNMANAGED}`", False, 1, 2, UNMANAGED),
     "binlog1": Setting("`log_bin`, flush=1", True, 1, 1),
-    "tagged-binlog1": Setting("`log_bin`, flush=1, `commit.tag_xids=yes`", True, 1, 1, "commit.tag_xids=yes"),
     "synced-binlog1": Setting("`log_bin`, `sync_binlog=1`, flush=1", True, 1, 1, sync_binlog=1),
     "binlog2": Setting("`log_bin`, flush=2", True, 2, 2),
     "binlog-safe": Setting("`log_bin`, equal safety", True, 1, 2),

@@ -26,7 +26,6 @@ SIZE_LIMITS = ("max-allowed-packet=1M", "max-binlog-cache-size=1M", "max-binlog-
 @dataclass
 class Conditions:
     flush: int = 1
-    tag_xids: bool = False
     appliers: int = 4
     slow_node: int | None = None  # its appliers take long with the table "brake"
     drawn: list[str] = field(default_factory=list)  # of NAMES
@@ -55,8 +54,7 @@ class Conditions:
 
     def statements(self, is_lockstep: bool) -> list[str]:
         """What a node is told before the case, and after each start."""
-        options = (f"ddl.build_min_size={0 if 'build_ahead' in self else '16M'};"
-                   f"commit.tag_xids={'yes' if self.tag_xids else 'no'}")
+        options = f"ddl.build_min_size={0 if 'build_ahead' in self else '16M'}"
         return [f"SET GLOBAL wsrep_slave_threads = {self.appliers}",
                 f"SET GLOBAL event_scheduler = {'ON' if 'events' in self else 'OFF'}",
                 *([f"SET GLOBAL wsrep_provider_options = '{options}'"] if is_lockstep else [])]
@@ -87,7 +85,7 @@ def draw(rng: random.Random, seed: int, nodes: int, add: Iterable[str], without:
     drawn -= set() if "crash" in drawn else {"outage"}
     drawn -= {"replica"} if "local_gtids" in drawn else set()  # it could not move between the nodes
     slow_node = rng.randrange(nodes)
-    return Conditions(flush=FLUSHES[number % len(FLUSHES)], tag_xids=seed // 40 % 3 == 2,
+    return Conditions(flush=FLUSHES[number % len(FLUSHES)],
                       appliers=rng.choice([1, 4, 4, 4, 8]), slow_node=slow_node if "slow_appliers" in drawn else None,
                       drawn=sorted(drawn), sync_binlog="replica" in drawn and run.random() < 0.6,
                       limits=draw_limits(limits, nodes) if "limits" in drawn else [],

@@ -14,7 +14,7 @@ LAST = f"{DATABASE}.last_commits"
 class Logs:
     def __init__(self, cluster: Cluster, conditions: Conditions, oracle: Oracle) -> None:
         self.cluster, self.nodes, self.conditions, self.oracle = cluster, cluster.nodes, conditions, oracle
-        self.restarted: set[int] = set()  # indexes of nodes, as are the following
+        # The sets hold indexes of nodes.
         self.unsynced: set[int] = set()  # a power cut has met them without sync_binlog=1
         self.expired: set[int] = set()  # their next start purges all their files
         self.partial: set[int] = set()  # their binary logs may lack what came before their last start
@@ -55,7 +55,6 @@ class Logs:
         self.unsynced |= victims if is_power_cut and not self.conditions.sync_binlog else set()
 
     def started(self, victims: set[int]) -> None:
-        self.restarted |= victims
         for index, (node, log) in enumerate(self.oracle.logs()):
             if "SST received:" in log:
                 self.mark_oldest(index)
@@ -81,13 +80,10 @@ class Logs:
         return seqnos
 
     def offsets(self, index: int) -> set[int]:
-        """commit.tag_xids is set only after a start."""
         if index in self.cluster.retuned:
             return {0, binlog.TAG}
         if self.conditions.flush in (0, 2):
             return {binlog.TAG}
-        if self.conditions.flush == 1 and self.conditions.tag_xids:
-            return {0, binlog.TAG} if index in self.restarted else {binlog.TAG}
         return {0}
 
     def faults_of(self, index: int, last_seqnos: list[range]) -> Iterator[binlog.Fault]:

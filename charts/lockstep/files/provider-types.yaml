@@ -26,7 +26,6 @@ cluster.wait_arbitrator: {"type": "boolean"}
 cluster.writer: {"type": "text"}
 commit.batching: {"type": "boolean"}
 commit.early: {"type": "boolean"}
-commit.tag_xids: {"type": "boolean"}
 ddl.build_ahead: {"type": "boolean"}
 ddl.build_min_size: {"type": "integer", "min": 0}
 ddl.cancel: {"type": "integer", "min": 1}

@@ -17,7 +17,6 @@ struct ls_commit_plan ls_node_plan_commit(const struct ls_provider *p,
                  .syncs_log = atomic_load(&p->syncs_log),
                  .log_beside_data = atomic_load(&p->log_beside_data),
                  .commit_early = atomic_load(&p->commits_early),
-                 .tag_xids = atomic_load(&p->tags_xids),
                  .innodb_syncs = ls_innodb_surely_syncs(&p->innodb),
                  .can_skip_sync = ls_unsynced_commit_is_possible(&p->innodb) &&
                                   atomic_load(&p->binlog.xids) != LS_XIDS_OTHER,

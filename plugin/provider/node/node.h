@@ -357,7 +357,6 @@ struct ls_provider {
     struct ls_compat compat;
     _Atomic bool syncs_log;       /* log.sync=majority */
     _Atomic bool log_beside_data; /* on one file system */
-    _Atomic bool tags_xids;       /* commit.tag_xids */
     _Atomic bool commits_early;   /* commit.early */
     _Atomic bool managed;         /* cluster.managed */
     unsigned flush_timeout_s;     /* as last seen by the replication engine's thread */

@@ -152,7 +152,6 @@ void ls_node_storage_configure(struct ls_provider *p, const struct ls_provider_s
 
     atomic_store(&p->commits_early, s->commit_early);
     atomic_store(&p->managed, s->managed);
-    atomic_store(&p->tags_xids, s->commit_tag_xids);
     atomic_store(&p->syncs_log, s->log_sync_majority);
     atomic_store(&p->log_beside_data, ls_file_on_same_disk(log_dir, p->server.data_dir));
 }

@@ -8,7 +8,7 @@
 static bool syncs_once(const struct ls_commit_settings *s)
 {
     return s->managed && s->syncs_log && s->log_beside_data && s->can_skip_sync &&
-           (!s->has_binlog || (s->binlog_hooked && (s->tag_xids || s->offsets_xids)));
+           (!s->has_binlog || (s->binlog_hooked && s->offsets_xids));
 }
 
 /* With log_bin InnoDB syncs only the prepare, and the binary log decides whether that commits. */
@@ -43,7 +43,7 @@ static enum ls_binlog_lead lead(const struct ls_commit_settings *s,
     if (!s->binlog_hooked || !can_lead) {
         return LS_LEAD_NONE;
     }
-    return syncs_once(s) && s->offsets_xids && !s->tag_xids ? LS_LEAD_UNTAGGED : LS_LEAD_TAGGED;
+    return syncs_once(s) && s->offsets_xids ? LS_LEAD_UNTAGGED : LS_LEAD_TAGGED;
 }
 
 /* No recovery of the server commits what the binary log lacks, and an applier would log it. */

@@ -13,7 +13,6 @@ struct ls_commit_settings {
     bool syncs_log;       /* log.sync=majority */
     bool log_beside_data; /* the write-set log is on the file system of the data */
     bool commit_early;    /* commit.early */
-    bool tag_xids;        /* commit.tag_xids */
     bool innodb_syncs;    /* innodb_flush_log_at_trx_commit is 1 or 3 */
     bool can_skip_sync;   /* ls_unsynced_commit_is_possible() */
     bool has_binlog;      /* log_bin */

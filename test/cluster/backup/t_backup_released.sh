@@ -37,5 +37,6 @@ rm "$sound/mariabackup.txt"
 must node_stop 1
 must node_start 1
 must backs_up 0 1
+must archive_all 1
 expect "a partial backup is suspect, and one without its output; a new backup ends the problem" lists 0 "[True, True, True, False]"
 expect "the partial one is called so" ctl_said "it is a partial copy"

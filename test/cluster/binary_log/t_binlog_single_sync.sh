@@ -28,7 +28,6 @@ changes() { repeat 1 "SET GLOBAL innodb_flush_log_at_trx_commit = 4 - @@innodb_f
 
 log_mark 1 2 3
 for beside in ${BESIDE:-plain conflicts streams changes}; do
-    must sql 2 "SET GLOBAL wsrep_provider_options = 'commit.tag_xids=yes'"
     "$beside"
     must writers_start "$beside" 2 1 2
     for i in 1 2; do must sql "$i" "SET wsrep_on = OFF, gtid_domain_id = 9; INSERT INTO t.own VALUES ('$beside')"; done

@@ -7,6 +7,3 @@ expect_same "no commit was early" 0 "$(status 1 lockstep_early_commits)"
 
 last_xid() { sql 1 "SHOW BINLOG EVENTS IN '$(sql 1 "SHOW MASTER STATUS" | cut -f 1)'" | grep -oE 'xid=[0-9]+' | tail -n 1; }
 expect_same "an Xid is the seqno" "xid=$(status 1 wsrep_last_committed)" "$(last_xid)"
-must sql 1 "SET GLOBAL wsrep_provider_options='commit.tag_xids=yes'"
-expect "with commit.tag_xids, InnoDB does without its sync too" wait_until 10 is_spared 1 "$insert"
-expect_same "  and an Xid is tagged" "xid=$((10 ** 18 + $(status 1 wsrep_last_committed)))" "$(last_xid)"

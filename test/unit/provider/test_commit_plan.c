@@ -19,7 +19,7 @@ struct example {
     const char *what;
     enum { FLUSH_1, FLUSH_0_OR_2, FLUSH_3 } flush;
     enum { MANAGED_UNSET, MANAGED_YES, MANAGED_NO } managed;
-    bool log_sync_none, log_elsewhere, commit_early, tag_xids, log_bin, sync_binlog;
+    bool log_sync_none, log_elsewhere, commit_early, log_bin, sync_binlog;
     bool must_sync; /* for another reason than flush, as on an unknown server */
     bool unhooked;  /* the provider has no hook in the binary log */
     bool no_offset; /* nor one that moves the Xids of unreplicated transactions */
@@ -36,7 +36,6 @@ static struct ls_commit_facts facts_of(const struct example *e)
                  .syncs_log = !e->log_sync_none,
                  .log_beside_data = !e->log_elsewhere,
                  .commit_early = e->commit_early,
-                 .tag_xids = e->tag_xids,
                  .innodb_syncs = e->flush != FLUSH_0_OR_2,
                  .can_skip_sync = e->flush == FLUSH_1 && !e->must_sync,
                  .has_binlog = e->log_bin,
@@ -197,15 +196,6 @@ static void xids_are_tagged_as_the_manual_says(void **state)
          LS_LEAD_TAGGED,
          {"not prepared, then flush 3", .log_bin = true, .flush = FLUSH_3,
           .commit.is_unprepared = true}},
-        {true,
-         LS_LEAD_TAGGED,
-         {"commit.tag_xids=yes", .log_bin = true, .tag_xids = true, .commit.is_unprepared = true}},
-        {true,
-         LS_LEAD_TAGGED,
-         {"the same, and no offset", .log_bin = true, .tag_xids = true, .no_offset = true}},
-        {false,
-         LS_LEAD_NONE,
-         {"the same at flush 3", .log_bin = true, .tag_xids = true, .flush = FLUSH_3}},
         {true,
          LS_LEAD_TAGGED,
          {"logged before a crash", .log_bin = true, .flush = FLUSH_3,
