@@ -23,6 +23,7 @@ start_release() {
     "$LS_ROOT/scripts/build-release" "$1" && install -m 644 "$LS_ROOT/build/releases/$1/liblockstep.so" "$LS_WORK/$1.so" &&
         node_start 1 "--wsrep-provider=$LS_WORK/$1.so" "${@:2}"
 }
+must with_plugin
 must mkdir "$LS_WORK/proc"
 NODES=1
 expect "a machine without a node passes" check_beside $$
@@ -32,6 +33,12 @@ for release in 2:4fc6e78 3:0a71a58 4:983d4120 5:9404e66b 6:8ca7683f 7:7bb769e1 8
     must start_release "${release#*:}" --wsrep-new-cluster
     expect "a node of format ${release%:*} is refused" refuses "${release%:*}" $$ "$(node_pid 1)"
     expect "by its directory" ctl_said "The node in $(node_dir 1)/data "
+    if [ "${release%:*}" -ge 7 ]; then # the releases with a Helm chart, whose controller asks in this way
+        expect_same "status shows the format" "${release%:*}" \
+            "$("$(ctl_program)" status --no-defaults --user app --host "$(node_host 1)" --port "$(sql 1 "SELECT @@port")" --json | python3 -c "import json, sys; print(json.load(sys.stdin)['format'])")"
+        expect "a command that would change the node refuses" ctl_exits 3 1 set gcs.fc_limit=20
+        expect "and says why" ctl_said "its cluster format is ${release%:*}.*own lockstepctl"
+    fi
     must node_stop 1
 done
 must cp -a "$(node_dir 1)/data" "$LS_WORK/format8"
