@@ -36,7 +36,7 @@ for release in 2:4fc6e78 3:0a71a58 4:983d4120 5:9404e66b 6:8ca7683f 7:7bb769e1 8
     if [ "${release%:*}" -ge 7 ]; then # the releases with a Helm chart, whose controller asks in this way
         expect_same "status shows the format" "${release%:*}" \
             "$("$(ctl_program)" status --no-defaults --user app --host "$(node_host 1)" --port "$(sql 1 "SELECT @@port")" --json | python3 -c "import json, sys; print(json.load(sys.stdin)['format'])")"
-        expect "a command that would change the node refuses" ctl_exits 3 1 set gcs.fc_limit=20
+        expect "a command that would change the node refuses" ctl_exits 3 1 upgrade-format --yes
         expect "and says why" ctl_said "its cluster format is ${release%:*}.*own lockstepctl"
     fi
     must node_stop 1
