@@ -47,8 +47,10 @@ static void add_change(struct ls_problems *p, const json_t *change)
     ls_problems_detail(
         p, "%sSSTs wait. %s: lockstepctl alter '%s' --cancel",
         fenced ? "writes to the table are refused, and " : "",
-        "The change ends by itself when the nodes' ALTER TABLE statements end, even if "
-        "lockstepctl is no longer running. To end it now",
+        json_is_true(json_object_get(change, "settles"))
+            ? "The change ends by itself when the nodes' ALTER TABLE statements end, even if "
+              "lockstepctl is no longer running. To end it now"
+            : "If lockstepctl alter is no longer running, run it again, or cancel the change",
         word != NULL ? word : "TABLE");
     free(word);
     free(name);

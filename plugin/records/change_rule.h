@@ -7,11 +7,11 @@
  *
  * Outside OUT, grastate.dat is marked, so a restart costs an SST (rule 22).
  *
- * A change *settles*: it needs no command to end it. A member whose session of
- * the command is gone looks at its table, and repeats the last record with that report added. No
- * record passes certification unless it has seen the one before, so no report is lost. The member
- * that finds the reports complete sends the end. An end that says MADE is DDL at its seqno: a node
- * that still has the old table executes the statement there.
+ * A change that *settles*, as it does on a patched server, needs no command to end it. A member
+ * whose session of the command is gone looks at its table, and repeats the last record with that
+ * report added. No record passes certification unless it has seen the one before, so no report is
+ * lost. The member that finds the reports complete sends the end. An end that says MADE is DDL at
+ * its seqno: a node that still has the old table executes the statement there.
  *
  * A record is the ordered data of a write-set with LS_WS_CHANGE. Version 1, little endian:
  *
@@ -19,8 +19,8 @@
  *     i64 seqno of the BEGIN (0 in that one), u16 size and the note, u16 size and the names,
  *     u16 size and the statement
  *
- * Version 1 is only read: its change is ended by the command. In version 2 each member ends with a
- * u8 enum ls_change_table, and the end repeats the names and the statement. */
+ * Version 2 is that of a change that settles. Each member ends with a u8 enum ls_change_table, and
+ * the end repeats the names and the statement. */
 #ifndef LS_RECORDS_CHANGE_RULE_H
 #define LS_RECORDS_CHANGE_RULE_H
 

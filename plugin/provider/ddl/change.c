@@ -284,12 +284,13 @@ static enum ls_rc submit(struct ls_provider *p, const struct ls_change_record *r
     return rc;
 }
 
-/* The command of release 0.2.0 has each node log the statement by itself. */
+/* A server without patches does not show whether the command's session is gone. */
 static bool can_settle(const struct ls_change_record *r)
 {
     const char *mark = strrchr(r->note, ':');
 
-    return r->statement_size > 0 && mark != NULL && strcmp(mark, LS_CHANGE_NOTE_SETTLES) == 0;
+    return r->statement_size > 0 && mark != NULL && strcmp(mark, LS_CHANGE_NOTE_SETTLES) == 0 &&
+           ls_table_locks_known();
 }
 
 /* All must be Synced: an SST that has begun could end at a seqno inside the change. A replica
@@ -304,12 +305,7 @@ static enum ls_rc name_members(struct ls_provider *p, struct ls_change_record *r
     if (ls_replica_is(p)) {
         rc = ls_error_set(err, LS_E_INVAL, "Not beginning a schema change: this node is a replica");
     }
-    if (!ls_table_locks_known()) {
-        rc = ls_error_set(err, LS_E_INVAL,
-                          "Not beginning a schema change: this server lacks the guarantee alter. "
-                          "Use lockstepctl alter --method=copy");
-    }
-    r->settles = true;
+    r->settles = can_settle(r);
     for (uint32_t i = 0; rc == LS_OK && i < c->count; i++) {
         const struct ls_member *m = &c->members[i];
         if (m->no_data || m->replica) {
@@ -396,7 +392,7 @@ static enum ls_rc request(struct ls_provider *p, const char *text, struct ls_cha
         *r = c->begin;
         r->kind = LS_CHANGE_OPEN;
         r->seqno = strtoll(text + strlen(RENEW), NULL, 10);
-    } else if (!ls_change_parse(text, r) || (r->kind == LS_CHANGE_BEGIN && !can_settle(r))) {
+    } else if (!ls_change_parse(text, r)) {
         return refuse_text(text, err);
     } else if (ls_change_is_end(r->kind) && c->begin.settles) {
         repeat_statement(&c->begin, r);

@@ -564,11 +564,15 @@ static const char *state_text(const struct alter *a)
                    : "The table is usable, but may have helper columns. Run the same command "
                      "again, on any node, to finish, or with --cancel to remove them";
     }
-    if (a->local.began && a->local.open) {
+    if (a->local.began && a->local.open && a->local.settles) {
         return "The cluster ends the change by itself once its statements have ended: all nodes "
                "get "
                "it if one has made it. Run the same command again to wait for that, or with "
                "--cancel to end it now";
+    }
+    if (a->local.began && a->local.open) {
+        return "The change is still open, unless another run has ended it. Run the same command "
+               "again, on any node, to finish it, or with --cancel to end it";
     }
     if (a->plain.began && a->in_doubt && !a->plain.unequal) {
         return "The statement may still be running: see lockstepctl status, then check SHOW CREATE "

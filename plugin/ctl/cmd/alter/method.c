@@ -35,10 +35,6 @@ static bool check_node(struct ls_alter_run *r, struct ls_alter_plan *p, const st
     if (n->provider != LS_CTL_LOCKSTEP) {
         return REFUSE(r, "%s does not run Lockstep", n->name);
     }
-    if (strstr(ls_ctl_status(n, "lockstep_server_missing"), "alter:") != NULL) {
-        return REFUSE(r, "the server of %s lacks the guarantee alter; see lockstepctl doctor",
-                      n->name);
-    }
     if (ls_ctl_status(n, "wsrep_schema_change")[0] == '{') {
         p->too_early = true;
         return REFUSE(r, "another table is being altered; see lockstepctl status");

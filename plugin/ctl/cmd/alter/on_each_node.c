@@ -69,6 +69,14 @@ static uint64_t hash_of(const char *text)
     return ls_hash64(text, strlen(text));
 }
 
+static uint64_t hash_settings(const struct ls_alter_run *r)
+{
+    LS_AUTO_BUF struct ls_ctl_buf settings = {0};
+
+    ls_alter_settings_add_all(r, &settings);
+    return hash_of(settings.text);
+}
+
 static int by_uuid(const void *a, const void *b)
 {
     return strcmp(((const struct ls_alter_worker *)a)->uuid,
@@ -245,6 +253,7 @@ static bool open_change(struct ls_alter_local *l, const char *note, const char *
         }
         if (w->open.ours && strcmp(w->open.note, note) == 0) {
             l->seqno = w->open.seqno;
+            l->settles = w->open.settles;
             return true;
         }
     }
@@ -261,8 +270,19 @@ static bool awaits_begin(const struct ls_alter_local *l, struct ls_alter_worker 
            position_of(w) < l->seqno;
 }
 
+static void stay(struct ls_alter_local *l)
+{
+    LS_ALTER_EACH_WORKER(l, w)
+    {
+        if (!l->settles && is_alive(w)) {
+            ls_alter_worker_stay(w);
+        }
+    }
+}
+
 static bool await_nodes(struct ls_alter_local *l)
 {
+    stay(l);
     LS_ALTER_EACH_WORKER(l, w)
     {
         for (int64_t report_us = ls_clock_us() + 3 * REPEAT_US; awaits_begin(l, w);) {
@@ -297,7 +317,7 @@ static bool check_workers(struct ls_alter_local *l)
         }
         gone = is_alive(w) ? gone : w;
     }
-    return gone == NULL || alive >= members || lost(l, gone, LS_ALTER_CUT_OFF);
+    return !l->settles || gone == NULL || alive >= members || lost(l, gone, LS_ALTER_CUT_OFF);
 }
 
 static void watch_workers(struct ls_alter_local *l)
@@ -347,19 +367,31 @@ static bool run_workers(struct ls_alter_local *l)
 
 /* ---- the end ---- */
 
-/* Reads every node. Returns whether all members were read, or with `forced`, any. */
+/* Reads every node, and waits until each member is either read or out of the cluster. A change that
+ * settles needs no wait, and no reason for a failure. */
 static bool survey(struct ls_alter_local *l, bool forced)
 {
-    int64_t members = 0, read = 0;
-
-    LS_ALTER_EACH_WORKER(l, w)
-    {
-        if (ls_alter_worker_inspect(w) && takes_part(l, w) && ls_ctl_has_quorum(w->node)) {
-            members = w->open.members > members ? w->open.members : members;
-            read++;
+    for (struct patience patience = {0};; ls_thread_sleep(10 * POLL_US)) {
+        int64_t members = 0, read = 0, alive = 0;
+        LS_ALTER_EACH_WORKER(l, w)
+        {
+            alive += is_alive(w);
+            if (ls_alter_worker_inspect(w) && takes_part(l, w) && ls_ctl_has_quorum(w->node)) {
+                members = w->open.members > members ? w->open.members : members;
+                read++;
+            }
+        }
+        if (read > 0 && (read >= members || forced)) {
+            return true;
+        }
+        if (l->settles) {
+            return false;
+        }
+        if (alive == 0 || !lasts(&patience)) {
+            return ls_alter_stop(l->run, LS_ALTER_CUT_OFF,
+                                 "only %" PRId64 " of the nodes that take part can be asked", read);
         }
     }
-    return read > 0 && (read >= members || forced);
 }
 
 static size_t count_alike(const struct ls_alter_local *l, const struct ls_alter_worker *like)
@@ -391,7 +423,7 @@ static struct ls_alter_worker *find_winner(const struct ls_alter_local *l)
 }
 
 /* Sends the end through any of the winners, until all of them that have quorum have applied it. */
-static void close_change(struct ls_alter_local *l, uint64_t definition, const char *request)
+static bool close_change(struct ls_alter_local *l, uint64_t definition, const char *request)
 {
     int64_t sent_us = 0;
 
@@ -411,11 +443,13 @@ static void close_change(struct ls_alter_local *l, uint64_t definition, const ch
                 sent_us = ls_clock_us();
             }
         }
-        if ((!l->open && behind == 0) || asked == 0) {
+        if ((!l->open && behind == 0) || (l->settles && asked == 0)) {
             break;
         }
         ls_thread_sleep(POLL_US);
     }
+    return !l->open || l->settles ||
+           ls_alter_stop(l->run, LS_ALTER_CUT_OFF, "no node has applied the change's end");
 }
 
 static void warn_of_leaving(const struct ls_alter_worker *w)
@@ -454,17 +488,19 @@ static bool conclude(struct ls_alter_local *l)
         if (takes_part(l, w) && is_alike(l, w, winner)) {
             ls_ctl_buf_add(&request, ",%s", w->uuid);
             failed = failed && w->error != NULL;
-        } else {
+        } else if (l->settles) {
             add_loser(l, w, &request);
+        } else if (made || w->open.started || w->statement != NULL) {
+            warn_of_leaving(w);
         }
     }
-    close_change(l, winner->definition, request.text);
-    if (l->open) {
+    bool ok = close_change(l, winner->definition, request.text);
+    if (ok && l->open) {
         return ls_alter_settle_await(l);
     }
     /* If the statement has failed, a new definition is another statement's. */
-    l->changed = made && !failed;
-    return true;
+    l->changed = ok && made && !failed;
+    return ok;
 }
 
 /* Ends the statements that run, also those that a broken connection has left behind. */
@@ -494,11 +530,11 @@ static bool is_half_made(const struct ls_alter_local *l)
     return count > 0 && count < l->count;
 }
 
-/* The run has failed or was interrupted. It ends the change unless that would cost an SST. If a
- * node has made it, the other statements are left to run to their end. */
+/* The run has failed or was interrupted. It ends the change unless that would cost an SST. If the
+ * change settles and a node has made it, the other statements are left to run to their end. */
 static bool give_up(struct ls_alter_local *l)
 {
-    if (is_half_made(l)) {
+    if (l->settles && is_half_made(l)) {
         return false;
     }
     take_locks(l, true);
@@ -513,7 +549,8 @@ static bool finish(struct ls_alter_local *l)
     if (!await_nodes(l) || !check_workers(l) || !run_workers(l)) {
         return give_up(l);
     }
-    if (!(!l->released && survey(l, false) ? conclude(l) : ls_alter_settle_await(l))) {
+    if (!(!l->released && survey(l, false) ? conclude(l)
+                                           : l->settles && ls_alter_settle_await(l))) {
         return false;
     }
     LS_ALTER_EACH_WORKER(l, w)
@@ -533,14 +570,6 @@ static bool finish(struct ls_alter_local *l)
            ls_alter_stop(l->run, LS_ALTER_CUT_OFF, "too few nodes could make the change");
 }
 
-/* A node of release 0.7.0 begins such a change if its server lacks the guarantee alter. */
-static bool refuse_unsettled(struct ls_alter_local *l)
-{
-    (void)REFUSE(l->run, "%s could not end the change by itself. Use --method=copy",
-                 l->workers[0].node->name);
-    return give_up(l);
-}
-
 bool ls_alter_local_make(struct ls_alter_local *l, const struct ls_alter_plan *p)
 {
     LS_AUTO_BUF struct ls_ctl_buf request = {0};
@@ -550,14 +579,14 @@ bool ls_alter_local_make(struct ls_alter_local *l, const struct ls_alter_plan *p
     l->asked = l->run->change.step_of != NULL ? hash_of(l->run->change.step_of) : l->change;
     l->before = ls_alter_hash_definition(p->original.definition);
     l->timestamp = ls_clock_wall_ms() / 1000;
-    /* The fourth field is unused, but release 0.7.0 counts it. */
-    LS_AUTO char *note =
-        ls_ctl_format("%" PRIx64 ":%" PRIx64 ":%" PRIx64 ":0:%" PRIx64 LS_CHANGE_NOTE_SETTLES,
-                      l->change, l->before, (uint64_t)l->timestamp, l->asked);
+    l->settings = hash_settings(l->run);
+    LS_AUTO char *note = ls_ctl_format(
+        "%" PRIx64 ":%" PRIx64 ":%" PRIx64 ":%" PRIx64 ":%" PRIx64 LS_CHANGE_NOTE_SETTLES,
+        l->change, l->before, (uint64_t)l->timestamp, l->settings, l->asked);
     ls_ctl_buf_add(&request, "%s,%s,", l->fenced ? "fenced" : "online", note);
     return write_fence(l, &request) && write_statement(l->run, l->fenced, l->timestamp, &request) &&
            prepare_workers(l) && ls_alter_sleep(l->run, 0) && open_change(l, note, request.text) &&
-           (l->workers[0].open.settles ? finish(l) : refuse_unsettled(l));
+           finish(l);
 }
 
 /* ---- the change of an earlier run ---- */
@@ -569,11 +598,12 @@ static void adopt(struct ls_alter_local *l)
 
     l->seqno = open.seqno;
     l->fenced = open.fenced;
+    l->settles = open.settles;
     l->open = true;
     l->change = strtoull(at, &at, 16);
     l->before = strtoull(at + (*at == ':'), &at, 16);
     l->timestamp = (int64_t)strtoull(at + (*at == ':'), &at, 16);
-    (void)strtoull(at + (*at == ':'), &at, 16);
+    l->settings = strtoull(at + (*at == ':'), &at, 16);
     l->asked = strtoull(at + (*at == ':'), NULL, 16);
 }
 
@@ -606,7 +636,8 @@ static bool renew(struct ls_alter_local *l)
         }
         if (behind == 0) {
             l->began = l->open = renewed > 0;
-            return true;
+            return l->open || l->settles ||
+                   REFUSE(l->run, "another lockstepctl alter has just ended. Check the table");
         }
         ls_thread_sleep(POLL_US);
     }
@@ -616,25 +647,53 @@ static bool renew(struct ls_alter_local *l)
 bool ls_alter_local_resume(struct ls_alter_local *l)
 {
     adopt(l);
-    if (l->asked != hash_of(l->run->change.text.text)) {
+    if ((l->settles ? l->asked : l->change) != hash_of(l->run->change.text.text)) {
         return REFUSE(l->run, "an earlier run has begun another change of it. Finish that with the "
                               "same command, or end it with --cancel");
     }
-    l->began = true;
+    if (l->settles) {
+        l->began = true;
+        add_workers(l);
+        return ls_alter_settle_await(l);
+    }
+    /* Nodes that have run the statement and nodes that still have to would get other values. */
+    if (l->settings != hash_settings(l->run)) {
+        return REFUSE(l->run,
+                      "the change began with another time_zone, div_precision_increment or "
+                      "similar setting than %s has. Finish it on a node that has the "
+                      "settings of the first one, or end it with --cancel",
+                      l->run->node->name);
+    }
     add_workers(l);
-    return ls_alter_settle_await(l);
+    stay(l);
+    LS_ALTER_EACH_WORKER(l, w)
+    {
+        bool got = false;
+        for (int i = 0; is_alive(w) && ls_alter_worker_lock(w, false, &got) && !got; i++) {
+            if (i == 0) {
+                ls_ctl_warn(
+                    "waiting for the earlier run or its statement on %s. --cancel would end it",
+                    w->node->name);
+            }
+            if (!ls_alter_sleep(l->run, 0)) {
+                return false;
+            }
+        }
+    }
+    return ls_alter_related_find(l->run, &l->related) && renew(l) && survey(l, false) && finish(l);
 }
 
 bool ls_alter_local_cancel(struct ls_alter_local *l)
 {
     adopt(l);
     add_workers(l);
+    stay(l);
     take_locks(l, false);
     if (!renew(l)) {
         return false;
     }
     l->began = true;
-    return l->open && survey(l, true) ? conclude(l) : ls_alter_settle_await(l);
+    return l->open && survey(l, true) ? conclude(l) : l->settles && ls_alter_settle_await(l);
 }
 
 void ls_alter_local_free(struct ls_alter_local *l)

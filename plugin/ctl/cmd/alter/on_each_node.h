@@ -15,14 +15,15 @@ struct ls_alter_local {
     bool began;    /* this run has worked on an open change */
     bool open;     /* which has not ended, or may not have */
     bool changed;  /* it has ended with the change made */
-    bool released; /* some workers have released their locks, so the cluster ends it (settle.h) */
+    bool settles;  /* the cluster can end it by itself (settle.h) */
+    bool released; /* and has to: some workers have released their locks */
     int64_t tended_us;
 
     struct ls_alter_worker *workers; /* sorted by UUID, the order in which runs take the locks */
     size_t count;
     int64_t seqno;
     /* The record's note: */
-    uint64_t change, before; /* hashes of the clauses and of the old definition */
+    uint64_t change, before, settings; /* hashes of the clauses, old definition and settings.h */
     int64_t timestamp;
     uint64_t asked; /* the hash of the change that the user has asked for; see steps.h */
 };
@@ -35,7 +36,7 @@ bool ls_alter_local_check_statement(struct ls_alter_run *r, bool fenced);
 /* After ls_alter_related_find(); the first refuses tables whose names do not fit. */
 bool ls_alter_local_check_fence(struct ls_alter_local *l, const struct ls_alter_plan *p);
 bool ls_alter_local_make(struct ls_alter_local *l, const struct ls_alter_plan *p);
-/* These two take over the change that is open on the run's table. The first only
+/* These two take over the change that is open on the run's table. If it settles, the first only
  * waits for its end, and may succeed with the change not made. */
 bool ls_alter_local_resume(struct ls_alter_local *l);
 bool ls_alter_local_cancel(struct ls_alter_local *l);

@@ -26,7 +26,7 @@ void ls_alter_settle_tend(struct ls_alter_local *l)
 {
     bool ended = false;
 
-    if (ls_clock_us() < l->tended_us + TEND_US) {
+    if (!l->settles || ls_clock_us() < l->tended_us + TEND_US) {
         return;
     }
     LS_ALTER_EACH_WORKER(l, w)

@@ -1,4 +1,4 @@
-/* Leaves the end of a change (rule 39) to the cluster. Each node reports its table
+/* Leaves the end of a change that settles (rule 39) to the cluster. Each node reports its table
  * once no session has the worker's lock there, so this needs only one node that answers. */
 #ifndef LS_CTL_CMD_ALTER_SETTLE_H
 #define LS_CTL_CMD_ALTER_SETTLE_H

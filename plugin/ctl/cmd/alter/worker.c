@@ -3,6 +3,7 @@
 
 #include "plugin/binlog/write.h"
 #include "plugin/ctl/cli/interrupt.h"
+#include "plugin/ctl/cluster/lease.h"
 #include "plugin/ctl/cmd/alter/settings.h"
 #include "plugin/ctl/cmd/alter/table.h"
 #include "plugin/records/change_rule.h"
@@ -165,6 +166,11 @@ void ls_alter_worker_release(struct ls_alter_worker *w)
     w->locked = false;
 }
 
+void ls_alter_worker_stay(struct ls_alter_worker *w)
+{
+    (void)keep(w, ls_ctl_lease(w->node));
+}
+
 bool ls_alter_worker_refresh(struct ls_alter_worker *w)
 {
     if (w->node->mysql == NULL || !keep(w, ls_ctl_refresh(w->node))) {
@@ -236,10 +242,10 @@ void ls_alter_worker_start(struct ls_alter_worker *w, const char *statement, int
                            const char *near)
 {
     LS_AUTO char *request = ls_ctl_format("start,%" PRId64 ",%s", w->open.seqno, near);
-    /* The end of the change writes the statement to the binary log. */
-    bool ok =
-        ls_ctl_exec(w->node, "SET SESSION timestamp = %" PRId64 ", sql_log_bin = OFF", timestamp) &&
-        ls_ctl_set_provider_option(w->node, "ddl.change", request);
+    /* The end of a change that settles writes the statement to the binary log. */
+    bool ok = ls_ctl_exec(w->node, "SET SESSION timestamp = %" PRId64 "%s", timestamp,
+                          w->open.settles ? ", sql_log_bin = OFF" : "") &&
+              ls_ctl_set_provider_option(w->node, "ddl.change", request);
 
     w->statement = statement;
     atomic_store(&w->running, keep(w, ok));

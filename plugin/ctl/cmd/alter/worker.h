@@ -49,6 +49,8 @@ bool ls_alter_worker_connect(struct ls_alter_worker *w);
 /* Tries for a second at most. With `evict`, it first ends the session that has the lock. */
 bool ls_alter_worker_lock(struct ls_alter_worker *w, bool evict, bool *got);
 void ls_alter_worker_release(struct ls_alter_worker *w);
+/* For a change that does not settle: keeps the session for as long as this process runs. */
+void ls_alter_worker_stay(struct ls_alter_worker *w);
 /* Reads `open`; the second one the definition too. */
 bool ls_alter_worker_refresh(struct ls_alter_worker *w);
 bool ls_alter_worker_inspect(struct ls_alter_worker *w);
