@@ -260,7 +260,7 @@ static void warn_if_plain(struct ls_provider *p, const struct ls_donation *d)
     if (d->bypass_at == LS_SEQNO_UNDEFINED && p->settings.tls && t->peer_known &&
         p->settings.sst_transport == LS_SST_TRANSPORT_AUTO && (t->methods & t->method) != 0) {
         ls_info("This SST travels in clear text although replication uses TLS: the joiner asks for "
-                "the script's own port. Remove sst.transport=script there, or upgrade it");
+                "the script's own port. Remove sst.transport=script there");
     }
 }
 
