@@ -20,7 +20,7 @@ keep_log() { rm -rf "$LS_WORK/log" && mkdir "$LS_WORK/log" && cp "$1"/lockstep-0
 # has_kept_log FOLDER: the same segments, but for the end mark of 112 bytes, which every start of any release writes again.
 has_kept_log() {
     local file
-    values_are = "$(cd "$LS_WORK/log" && wc -c lockstep-0*.sst)" "$(cd "$1" && wc -c lockstep-0*.sst)" || return 1
+    values_are '=' "$(cd "$LS_WORK/log" && wc -c lockstep-0*.sst)" "$(cd "$1" && wc -c lockstep-0*.sst)" || return 1
     for file in "$1"/lockstep-0*.sst; do cmp -l "$file" "$LS_WORK/log/${file##*/}"; done |
         awk 'NR == 1 { first = $1 } $1 < first || $1 >= first + 112 { exit 1 }'
 }
