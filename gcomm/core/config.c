@@ -17,7 +17,6 @@
 #define MEMBER_STATELESS 2
 #define HAS_LINK 0x80 /* since format 3: view_seqno and previous follow the members */
 #define MEMBER_READER 4
-#define FORMAT_MEMBER_FLAGS 3 /* the first with the last two */
 #define MEMBER_EARLY_VOTE 8
 #define MEMBER_EXPECTED 16
 #define HAS_MISSING 0x40 /* since format 4: the missing nodes come last */
@@ -34,6 +33,18 @@
 #define STATE_VERSION 1
 #define CUT_VERSION 1
 
+/* The first cluster format with each field. Stored configurations of any format are decoded, and
+ * encoded again for a segment's context. */
+#define FORMAT_MEMBER_FLAGS 3 /* ls_member.stateless and ls_member.reader */
+#define FORMAT_EARLY_VOTE 4
+#define FORMAT_EXPECTED 4     /* ls_member.expected and ls_config.missing */
+#define FORMAT_INCONSISTENT 5 /* LS_ABSENCE_INCONSISTENT */
+#define FORMAT_REPLICAS 5     /* roles and sites */
+#define FORMAT_TRUST 5
+#define FORMAT_PLAN 5
+#define FORMAT_WRITER 8
+#define FORMAT_OTHER_ENGINES 9
+
 /* Returns the member without the flags that this format lacks. */
 static struct ls_member member_at_format(const struct ls_member *m, uint16_t format)
 {
@@ -43,13 +54,13 @@ static struct ls_member member_at_format(const struct ls_member *m, uint16_t for
         known.stateless = 0;
         known.reader = 0;
     }
-    if (format < LS_FORMAT_EARLY_VOTE) {
+    if (format < FORMAT_EARLY_VOTE) {
         known.early_vote = 0;
     }
-    if (format < LS_FORMAT_EXPECTED) {
+    if (format < FORMAT_EXPECTED) {
         known.expected = 0;
     }
-    if (format < LS_FORMAT_REPLICAS) {
+    if (format < FORMAT_REPLICAS) {
         known.replica = 0;
         known.stays_replica = 0;
         known.asks_replica = 0;
@@ -214,7 +225,7 @@ static void put_missing(const struct ls_config *c, struct ls_writer *w)
     for (uint32_t i = 0; i < c->missing_count; i++) {
         const struct ls_missing *m = &c->missing[i];
         uint8_t place = place_flags(m->replica, m->stays_replica, m->asks_replica);
-        bool placed = c->format >= LS_FORMAT_REPLICAS && is_placed(place, m->site);
+        bool placed = c->format >= FORMAT_REPLICAS && is_placed(place, m->site);
 
         ls_put_bytes(w, m->id.b, sizeof(m->id.b));
         ls_put_u8(w, m->absence);
@@ -234,11 +245,11 @@ static bool get_missing(struct ls_reader *r, struct ls_config *c)
 {
     uint32_t count = ls_get_u32(r);
     enum ls_absence last =
-        c->format >= LS_FORMAT_INCONSISTENT ? LS_ABSENCE_INCONSISTENT : LS_ABSENCE_OUTAGE;
-    uint8_t known = MEMBER_NO_DATA | (c->format >= LS_FORMAT_REPLICAS ? MEMBER_PLACED : 0) |
+        c->format >= FORMAT_INCONSISTENT ? LS_ABSENCE_INCONSISTENT : LS_ABSENCE_OUTAGE;
+    uint8_t known = MEMBER_NO_DATA | (c->format >= FORMAT_REPLICAS ? MEMBER_PLACED : 0) |
                     (c->format >= LS_FORMAT_TIEBREAKER ? MISSING_VOTES : 0);
 
-    if (c->format < LS_FORMAT_EXPECTED || count == 0 || count > LS_MAX_MEMBERS - c->count) {
+    if (c->format < FORMAT_EXPECTED || count == 0 || count > LS_MAX_MEMBERS - c->count) {
         return false;
     }
     for (uint32_t i = 0; i < count; i++) {
@@ -272,7 +283,7 @@ static bool get_primary_site(struct ls_reader *r, struct ls_config *c)
     ls_get_str(r, c->primary_site, sizeof(c->primary_site));
     c->takeover.seqno = ls_get_i64(r);
     c->takeover.from = ls_get_u32(r);
-    return !r->failed && c->format >= LS_FORMAT_REPLICAS && c->takeover.seqno >= 0 &&
+    return !r->failed && c->format >= FORMAT_REPLICAS && c->takeover.seqno >= 0 &&
            c->takeover.seqno <= LS_COUNT_MAX && ls_site_parse(c->primary_site, site) &&
            strcmp(c->primary_site, ls_site_name(site)) == 0;
 }
@@ -288,7 +299,7 @@ static void put_plan(const struct ls_config *c, struct ls_writer *w)
     if (c->format >= LS_FORMAT_TRANSPARENT) {
         ls_put_i64(w, plan->transparent_since);
     }
-    if (c->format >= LS_FORMAT_OTHER_ENGINES) {
+    if (c->format >= FORMAT_OTHER_ENGINES) {
         ls_put_u8(w, plan->other_engines);
     }
 }
@@ -302,8 +313,8 @@ static bool get_plan(struct ls_reader *r, struct ls_config *c)
     ls_get_bytes(r, plan->turn.b, sizeof(plan->turn.b));
     plan->turn_incarnation = ls_get_u64(r);
     plan->transparent_since = c->format >= LS_FORMAT_TRANSPARENT ? ls_get_i64(r) : 0;
-    plan->other_engines = c->format >= LS_FORMAT_OTHER_ENGINES ? ls_get_u8(r) : 0;
-    return !r->failed && c->format >= LS_FORMAT_PLAN && plan->version != 0 &&
+    plan->other_engines = c->format >= FORMAT_OTHER_ENGINES ? ls_get_u8(r) : 0;
+    return !r->failed && c->format >= FORMAT_PLAN && plan->version != 0 &&
            plan->transparent_since >= 0 && plan->transparent_since <= LS_COUNT_MAX &&
            plan->other_engines <= LS_ENGINES_KEEP;
 }
@@ -328,16 +339,16 @@ static bool get_appointment(struct ls_reader *r, struct ls_config *c)
     a->reason = ls_get_u8(r);
     ls_get_str(r, a->name, sizeof(a->name));
     ls_get_str(r, a->former, sizeof(a->former));
-    return !r->failed && c->format >= LS_FORMAT_WRITER && a->number != 0 &&
+    return !r->failed && c->format >= FORMAT_WRITER && a->number != 0 &&
            a->number <= (uint64_t)LS_COUNT_MAX && a->reason <= LS_MOVE_MAX;
 }
 
 bool ls_config_encode(const struct ls_config *c, struct ls_writer *w)
 {
-    bool has_trust = c->format >= LS_FORMAT_TRUST && !ls_trust_is_empty(&c->trust);
-    bool has_site = c->format >= LS_FORMAT_REPLICAS && c->primary_site[0] != '\0';
-    bool has_plan = c->format >= LS_FORMAT_PLAN && c->plan.version != 0;
-    bool has_writer = c->format >= LS_FORMAT_WRITER && c->writer.number != 0;
+    bool has_trust = c->format >= FORMAT_TRUST && !ls_trust_is_empty(&c->trust);
+    bool has_site = c->format >= FORMAT_REPLICAS && c->primary_site[0] != '\0';
+    bool has_plan = c->format >= FORMAT_PLAN && c->plan.version != 0;
+    bool has_writer = c->format >= FORMAT_WRITER && c->writer.number != 0;
 
     ls_put_u8(w, CONFIG_VERSION);
     ls_put_bytes(w, c->group.b, sizeof(c->group.b));
@@ -445,7 +456,7 @@ enum ls_rc ls_config_decode(const void *data, size_t size, struct ls_config *out
         return ls_error_set(err, LS_E_CORRUPT, "configuration record: the writer is corrupt");
     }
     if ((flags & HAS_TRUST) != 0 &&
-        (out->format < LS_FORMAT_TRUST || !ls_trust_decode(&r, &out->trust))) {
+        (out->format < FORMAT_TRUST || !ls_trust_decode(&r, &out->trust))) {
         return ls_error_set(err, LS_E_CORRUPT, "configuration record: the keys are corrupt");
     }
     if (ls_reader_left(&r) != 0) {

@@ -18,21 +18,11 @@
  */
 #define LS_RECORD_FORMAT 10
 #define LS_RECORD_FORMAT_LOWEST 9
-#define LS_FORMAT_EARLY_VOTE 4    /* the first with ls_member.early_vote */
-#define LS_FORMAT_INCONSISTENT 5  /* the first with LS_ABSENCE_INCONSISTENT */
-#define LS_FORMAT_EXPECTED 4      /* the first with ls_member.expected and ls_config.missing */
-#define LS_FORMAT_REPLICAS 5      /* the first with replicas and sites (rule 48, replicas) */
-#define LS_FORMAT_TRUST 5         /* the first with ls_config.trust */
-#define LS_FORMAT_PLAN 5          /* the first with ls_config.plan */
-#define LS_FORMAT_READERS 6       /* the first in which ls_member.reader follows the reads */
-#define LS_FORMAT_EARLY_COMMIT 6  /* the first with rule 57 (early commit) */
-#define LS_FORMAT_BUILDS 7        /* the first in which tables are built ahead of the order */
-#define LS_FORMAT_SURVEYS 7       /* the first in which nodes compare a table before DDL */
-#define LS_FORMAT_WRITER 8        /* the first with ls_config.writer */
-#define LS_FORMAT_TRANSPARENT 8   /* the first with ls_cluster_plan.transparent_since */
-#define LS_FORMAT_OTHER_ENGINES 9 /* the first with ls_cluster_plan.other_engines */
-#define LS_FORMAT_TIEBREAKER 10   /* the first with ls_missing.votes */
-#define LS_FORMAT_STALLED 10      /* the first with ls_member.stalled */
+#define LS_FORMAT_TRANSPARENT                                                                      \
+    8                           /* for decoders: the first with ls_cluster_plan.transparent_since  \
+                                 */
+#define LS_FORMAT_TIEBREAKER 10 /* the first with ls_missing.votes */
+#define LS_FORMAT_STALLED 10    /* the first with ls_member.stalled */
 
 #define LS_MAX_MEMBERS 32
 #define LS_MAX_REMOVED 128
