@@ -12,6 +12,7 @@
 #include "plugin/provider/mariadb/server/locks/table_locks.h"
 #include "plugin/provider/mariadb/server/session/client_reads.h"
 #include "plugin/provider/mariadb/server/session/first_attempt.h"
+#include "plugin/provider/mariadb/server/session/session.h"
 #include "plugin/server/constants.h"
 
 #include <stdatomic.h>
@@ -71,6 +72,19 @@ static bool has_lost_sent_rows(void *connection)
            asks(has_lost_ctx, ls_symbols.transaction_id(connection));
 }
 
+/* Without log_bin, a statement that cannot write its row events opens a transaction, even in
+ * autocommit mode. InnoDB would commit the session's later statements, and the server would
+ * replicate none of them. */
+static void end_stray_transaction(void *connection)
+{
+    if (connection != NULL && ls_symbols.request_rollback != NULL &&
+        ls_symbols.is_local(connection) &&
+        ls_symbols.test_options(connection, LS_OPTION_NOT_AUTOCOMMIT | LS_OPTION_BEGIN) == 0 &&
+        !ls_server_has_binlog() && ls_session_is_in_transaction()) {
+        ls_symbols.request_rollback(connection, true);
+    }
+}
+
 /* The server has truncated its row events by now. The abort comes before InnoDB frees the rows, so
  * that the rollback fragment precedes other writes to them. It does nothing to a transaction that
  * is rolled back anyway. */
@@ -84,6 +98,9 @@ static int roll_back(uintptr_t a, uintptr_t b, uintptr_t c)
     }
     if (has_savepoint || has_lost_sent_rows(connection)) {
         ls_symbols.abort_self(connection);
+    }
+    if ((uint8_t)(ls_series()->has_participants ? b : c) == 0) { /* only the statement */
+        end_stray_transaction(connection);
     }
     ls_first_attempt_note();
     ls_statement_end_note_rollback();

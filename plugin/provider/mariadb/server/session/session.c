@@ -21,7 +21,7 @@
 #define VALUE_SIZE 96
 #define COUNTER_SIZE sizeof(unsigned long) /* the counters are an array by command; SELECT is 0 */
 
-static const void *alter_algorithm, *time_zone, *wsrep_on, *sync_frm, *sync_binlog;
+static const void *alter_algorithm, *time_zone, *wsrep_on, *sync_frm, *sync_binlog, *in_transaction;
 static const void *timestamp, *secure_timestamp, *collations, *old_mode, *completion_type,
     *isolation;
 static const volatile char *global_tx_read_only, *global_wsrep_on;
@@ -133,6 +133,7 @@ void ls_session_find(void)
 {
     alter_algorithm = find_variable("alter_algorithm");
     time_zone = find_variable("time_zone");
+    in_transaction = find_variable("in_transaction");
     wsrep_on = find_variable("wsrep_on");
     global_wsrep_on = find_global(wsrep_on);
     global_tx_read_only = find_global(find_variable("tx_read_only"));
@@ -455,6 +456,13 @@ int64_t ls_session_seconds(void)
         memcpy(&seconds, value, sizeof(seconds));
     }
     return (int64_t)seconds;
+}
+
+bool ls_session_is_in_transaction(void)
+{
+    const char *value = value_of(in_transaction, LS_SHOW_OPT_SESSION);
+
+    return value != NULL && *value != 0;
 }
 
 bool ls_session_shares_time(void)

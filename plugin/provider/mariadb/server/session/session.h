@@ -18,6 +18,8 @@ void ls_session_find(void);
 enum ls_command ls_session_command(void);
 /* Whether that is CREATE TABLE. False if it cannot be read from this server. */
 bool ls_session_creates_table(void);
+/* Whether @@in_transaction is set. False if it cannot be read from this server. */
+bool ls_session_is_in_transaction(void);
 /* Whether it is CREATE SEQUENCE. */
 bool ls_session_creates_sequence(void);
 /* The statements that hooks tell apart. The first three add rows. */
