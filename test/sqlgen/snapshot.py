@@ -24,6 +24,11 @@ def number(value):
     return int(value) if value and value.lstrip("-").isdigit() else 0
 
 
+def quoted(name: str) -> str:
+    """A table for a statement. query() has returned its name as bytes."""
+    return f"{DATABASE}.`{name.encode('latin1').decode()}`"
+
+
 class Snapshot:
     def __init__(self, connection):
         self.definitions = {}  # (kind, name) -> lines
@@ -49,7 +54,7 @@ class Snapshot:
             columns[table].append(column)
         for name, kind in query(connection, f"SHOW FULL TABLES FROM {DATABASE}"):
             try:
-                text = query(connection, f"SHOW CREATE TABLE {DATABASE}.`{name}`")[0][1]
+                text = query(connection, f"SHOW CREATE TABLE {quoted(name)}")[0][1]
                 self.definitions["table", name] = re.sub(r" AUTO_INCREMENT=\d+", "", text).splitlines()
                 if kind not in ("VIEW", "SEQUENCE") and "ENGINE=InnoDB" in text:
                     self.read_rows(connection, name, columns[name], "WITH SYSTEM VERSIONING" in text)
@@ -60,12 +65,12 @@ class Snapshot:
 
     def read_rows(self, connection, name, columns, is_versioned):
         select = f"SELECT {', '.join(f'`{column}`' for column in columns)}"
-        rows = query(connection, f"{select} FROM {DATABASE}.`{name}`")
+        rows = query(connection, f"{select} FROM {quoted(name)}")
         places = [columns.index(column) if column in columns else None for column in ("n", "tag", "v")]
         self.marks[name] = [tuple(0 if at is None else number(row[at]) for at in places) for row in rows]
         self.rows["table", name] = [repr(dict(zip(columns, row))) for row in rows]
         if is_versioned:
-            rows = query(connection, f"{select}, row_start, row_end FROM {DATABASE}.`{name}` FOR SYSTEM_TIME ALL")
+            rows = query(connection, f"{select}, row_start, row_end FROM {quoted(name)} FOR SYSTEM_TIME ALL")
             self.rows["history", name] = [repr(dict(zip(columns + ["row_start", "row_end"], row))) for row in rows]
 
     def read_accounts(self, connection):
