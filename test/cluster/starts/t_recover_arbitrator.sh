@@ -1,6 +1,7 @@
 # shellcheck shell=bash
 # Two nodes and an arbitrator. One node is out while the other one commits 50 rows and is then lost for good. One
-# lockstepctl recover fetches the rows from the arbitrator, whether the survivor was stopped or cut off.
+# lockstepctl recover fetches the rows from the arbitrator, whether the survivor was stopped or evicted. One that was
+# only cut off has kept its vote, and needs no command.
 # shellcheck source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
 # shellcheck source=test/cluster/ctl.sh
@@ -30,10 +31,24 @@ recover_stopped() {
     wait "$pid"
 }
 
-say "the survivor was cut off, and is still running"
+say "the survivor was cut off"
 must space_cut 2
 must wait_until 30 not_primary 2
 must wait_until 30 cluster_has_size 1 2
+must commit_rows tie
+must lose_node1
+must space_mend 2
+expect "it serves with the arbitrator" node_wait 2
+expect_same "and has all rows" 50 "$(rows tie)"
+must is_whole_again
+
+say "the survivor was evicted while it was cut off, and is still running"
+id=$(status 2 wsrep_gcomm_uuid)
+must space_cut 2
+must sql 1 "SET GLOBAL wsrep_provider_options='evs.evict=$id'"
+must wait_until 30 not_primary 2
+must wait_until 30 cluster_has_size 1 2
+must sql 1 "SET GLOBAL wsrep_provider_options='evs.evict='"
 must commit_rows cut
 must lose_node1
 must space_mend 2
