@@ -52,7 +52,7 @@ if [ "${PATCHES:-}" != no ]; then
     all_stay
 fi
 
-expect "a mistake with an error of no known class fails" refused 1505 1 "ALTER TABLE t.twice DROP PARTITION p"
+expect "a mistake with an error of no known class fails" refused 1090 1 "ALTER TABLE t.twice DROP id, DROP k"
 all_stay
 expect "so does one that has changed an account first" refused 1133 1 "CREATE USER a; SET sql_mode = NO_AUTO_CREATE_USER; GRANT SELECT ON t.* TO a, nobody"
 all_stay
