@@ -118,17 +118,15 @@ everywhere "  is no reason to leave" Synced "SELECT variable_value FROM informat
 everywhere "  and nothing has been reported" "[]" "SELECT variable_value FROM information_schema.GLOBAL_STATUS
     WHERE variable_name = 'lockstep_ddl_mismatches'"
 
-has_left() { [ "$(status "$1" wsrep_cluster_status)" = Disconnected ]; }
-# Its server cannot write the database's directory. A replacement is not executed again, since it may have dropped a table.
+# Its server cannot write the database's directory.
 for failing in 3 1; do
     must sql 2 "CREATE DATABASE d$failing"
     must current $failing "DO 1"
     must chmod a-w "$(node_dir $failing)/data/d$failing"
-    sql 1 "CREATE OR REPLACE TABLE d$failing.t (id INT PRIMARY KEY)"
-    expect "node$failing fails alone, and leaves" wait_until 60 has_left $failing
+    log_mark $failing
+    sql 1 "CREATE OR REPLACE TABLE d$failing.t (id INT PRIMARY KEY)" 2>/dev/null
+    expect "node$failing fails alone, and waits" wait_until 60 log_adds $failing "It is applied again"
     expect "  the other nodes have the table" sql 2 "INSERT INTO d$failing.t VALUES (1)"
     must chmod u+w "$(node_dir $failing)/data/d$failing"
-    must node_stop $failing
-    must node_start $failing
-    expect "  and it has after an SST" tables_equal "1 2 3" d$failing.t
+    expect "  and it has when it can write" tables_equal "1 2 3" d$failing.t
 done

@@ -3,6 +3,7 @@
 # shellcheck source=test/cluster/upgrades.sh
 . "$(dirname "$0")/upgrades.sh"
 test_begin
+must with_plugin
 use_release $PREVIOUS
 must cluster_prepare 3
 release_launch
