@@ -23,6 +23,7 @@ interface MemberRow {
     site?: string;
     version?: string;
     drained?: boolean;
+    stalled?: boolean;
     weight: number;
     sql_address?: string;
     health_port?: number;
