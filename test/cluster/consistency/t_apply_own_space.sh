@@ -20,7 +20,8 @@ must session_open writer 2
 must is_silent session writer "BEGIN; INSERT INTO t.second VALUES (1, $LARGE)"
 must sql 1 "INSERT INTO t.first VALUES (1, $LARGE)"
 session_send writer COMMIT
-must wait_until 20 eval '[ "$(sql 1 "SELECT COUNT(*) FROM t.second")" = 1 ]'
+is_ordered() { [ "$(sql 1 "SELECT COUNT(*) FROM t.second")" = 1 ]; }
+must wait_until 20 is_ordered
 sleep 1
 for i in 2 3; do must is_silent session "holder$i" "UNLOCK TABLES"; done
 must all_have_both

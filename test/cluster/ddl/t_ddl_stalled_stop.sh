@@ -13,7 +13,8 @@ must resize 256k 3
 must sql 1 "ALTER TABLE t.b ADD KEY (s)"
 must wait_until 30 log_says 3 "It is applied again"
 sql 3 "INSERT INTO t.k VALUES ('behind')" 2>/dev/null &
-must wait_until 20 eval '[ -n "$(sql 1 "SELECT k FROM t.k")" ]'
+is_ordered() { [ -n "$(sql 1 "SELECT k FROM t.k")" ]; }
+must wait_until 20 is_ordered
 must node_stop 3
 must enlarge 3
 must unlink_caches 1 2 3
