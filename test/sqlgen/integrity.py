@@ -6,6 +6,7 @@ import pymysql
 
 from .case import DATABASE, OUTSIDE
 from .node import query
+from .snapshot import quoted
 
 WORDS = ("lorem", "ipsum")  # of columns.long_text
 ALL = "LIMIT 100000000"
@@ -14,7 +15,7 @@ Fault = tuple[str, str]  # summary and details
 
 def read(connection: pymysql.Connection, table: str, index: str = "") -> Counter[tuple[str, ...]]:
     """HANDLER takes the named index, where the optimizer might prefer a scan."""
-    query(connection, f"HANDLER {DATABASE}.`{table}` OPEN AS reader")
+    query(connection, f"HANDLER {quoted(table)} OPEN AS reader")
     try:
         return Counter(query(connection, f"HANDLER reader READ {index and f'`{index}`'} FIRST {ALL}"))
     finally:
@@ -30,7 +31,7 @@ def tree_faults(connection: pymysql.Connection, table: str, index: str) -> Itera
 
 def search_faults(connection: pymysql.Connection, table: str, column: str) -> Iterator[Fault]:
     for word in WORDS:
-        scanned, found = (Counter(query(connection, f"SELECT n FROM {DATABASE}.`{table}` WHERE {condition}"))
+        scanned, found = (Counter(query(connection, f"SELECT n FROM {quoted(table)} WHERE {condition}"))
                           for condition in (f"`{column}` LIKE '%{word}%'",
                                             f"MATCH (`{column}`) AGAINST ('{word}' IN BOOLEAN MODE)"))
         if scanned != found:
@@ -46,7 +47,7 @@ def index_faults(connection: pymysql.Connection) -> Iterator[Fault]:
     innodb = {name for name, in query(connection, "SELECT table_name FROM information_schema.tables "
                                                   f"WHERE table_schema = '{DATABASE}' AND engine = 'InnoDB'")}
     for table in sorted(innodb & {index[0] for index in indexes}):
-        rows = query(connection, f"CHECK TABLE {DATABASE}.`{table}`")
+        rows = query(connection, f"CHECK TABLE {quoted(table)}")
         if rows[-1][3] != "OK":
             yield "CHECK TABLE fails", str(rows)
             innodb.remove(table)
@@ -67,8 +68,8 @@ def orphans(connection: pymysql.Connection) -> Iterator[Fault]:
     for (child, name, parent), pairs in keys.items():
         refers = " AND ".join(f"c.`{column}` IS NOT NULL" for column, _ in pairs)
         matches = " AND ".join(f"p.`{referenced}` = c.`{column}`" for column, referenced in pairs)
-        rows = query(connection, f"SELECT n FROM {DATABASE}.`{child}` c WHERE {refers} AND NOT EXISTS "
-                                 f"(SELECT 1 FROM {DATABASE}.`{parent}` p WHERE {matches})")
+        rows = query(connection, f"SELECT n FROM {quoted(child)} c WHERE {refers} AND NOT EXISTS "
+                                 f"(SELECT 1 FROM {quoted(parent)} p WHERE {matches})")
         if rows:
             yield "a row has no parent", f"{child}, {name}: rows {rows[:5]}"
 
@@ -76,6 +77,6 @@ def orphans(connection: pymysql.Connection) -> Iterator[Fault]:
 def doubled_rows(connection: pymysql.Connection) -> Iterator[Fault]:
     """These tables may differ between nodes, since no rollback reaches them. But each value was written once."""
     for table, in query(connection, f"SHOW TABLES FROM {DATABASE} LIKE '%{OUTSIDE}'"):
-        rows = query(connection, f"SELECT id FROM {DATABASE}.`{table}` GROUP BY id HAVING COUNT(*) > 1")
+        rows = query(connection, f"SELECT id FROM {quoted(table)} GROUP BY id HAVING COUNT(*) > 1")
         if rows:
             yield "a row outside InnoDB is doubled", f"{table}: {rows[:5]}"

@@ -5,6 +5,7 @@ No episode gives the nodes different data, so none may leave. After each, all no
 import itertools
 import random
 from collections.abc import Callable, Iterable, Iterator
+from dataclasses import replace
 
 from .case import BINLOG_RUN, PROBE, Case, Step
 from .conditions import Conditions
@@ -180,7 +181,7 @@ def session_limits(s: Script) -> Iterator[Step]:
     if s.rng.random() < 0.25:
         settings = [each for each in settings if each == as_text] + ["max_join_size = DEFAULT"]
     yield s.sql(f"SET {', '.join(settings)}")
-    yield s.sql(text, effects=effects)
+    yield replace(s.sql(text, effects=effects), voids=[table] * text.endswith("MEMORY"))  # only InnoDB's rows are read
     yield s.sql("SET " + ", ".join(f"{each.split()[0]} = DEFAULT" for each in settings))
     yield s.sql(SESSION)
 
