@@ -7,9 +7,8 @@ connected() { on "$1" --user=app --socket="$(node_dir "$1")/sock" "${@:2}"; }
 
 # cluster_of_old_tools COMMIT: node 1 is a new cluster of that release, and $released is its lockstepctl.
 cluster_of_old_tools() {
-    # shellcheck disable=SC2034 # for the caller
-    released=$LS_ROOT/build/releases/$1/lockstepctl
-    NODES=1
+    # shellcheck disable=SC2034 # for the caller and lib.sh
+    released=$LS_ROOT/build/releases/$1/lockstepctl NODES=1
     "$LS_ROOT/scripts/build-release" "$1" && install -m 644 "${released%/*}/liblockstep.so" "$LS_WORK/$1.so" && node_wipe 1 &&
         node_start 1 "--wsrep-provider=$LS_WORK/$1.so" --wsrep-new-cluster
 }

@@ -11,7 +11,7 @@ must cluster_start 2
 must sql 1 "CREATE DATABASE t; CREATE TABLE t.k (id SERIAL)"
 restart() {
     must node_stop 2
-    must node_start 2 "$@"
+    must node_start 2
 }
 
 # waits_are yes|no: of ten commits while node2 applies none. Those that have synced InnoDB for a late log never wait, and prove nothing.

@@ -8,7 +8,7 @@ profile_without log_key "the oldest release has no such option"
 script=$LS_ROOT/debian/lockstep.preinst
 test_begin
 expect_same "the script has the lowest format of the source" \
-    "$(grep -oP '^#define LS_RECORD_FORMAT_LOWEST \K\d+' "$LS_ROOT/gcomm/core/config.h")" "$(grep -oP '^LOWEST=\K\d+' "$script")"
+    "$(awk '$2 == "LS_RECORD_FORMAT_LOWEST" { print $3 }' "$LS_ROOT/gcomm/core/config.h")" "$(grep -oP '^LOWEST=\K\d+' "$script")"
 
 # check_beside PID...: runs the script as dpkg does, on a machine that has only these processes.
 check_beside() {
