@@ -371,13 +371,16 @@ bool machine_ignores(struct machine *m, const struct machine *peer)
     return ls_start_peers_is_wary(&m->rule) && !machine_leads_to(m, peer);
 }
 
+/* As ls_evidence_committed(): without a certification result, the database shows a commit. */
 static int64_t last_committed(const struct machine *m)
 {
+    const int64_t shown = m->plan.log_usable && !m->welcomed ? m->plan.position.seqno : -1;
     const struct ls_disk_entry *e;
 
     for (uint64_t i = ls_disk_last(&m->v.disk).index; (e = ls_disk_find(&m->v.disk, i)) != NULL;
          i--) {
-        if (e->e.type == LS_ENTRY_WRITESET && e->e.verdict == LS_VERDICT_PASS) {
+        if (e->e.type == LS_ENTRY_WRITESET &&
+            (e->e.verdict == LS_VERDICT_PASS || e->e.seqno <= shown)) {
             return e->e.seqno;
         }
     }
