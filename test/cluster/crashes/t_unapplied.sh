@@ -96,7 +96,13 @@ expect "and names what is lost" log_says 1 "Discarding commits.*seqnos $first to
 must node_stop 1
 crashed
 printf 'uuid: 00000000-0000-0000-0000-000000000000\nseqno: -1\n' >"$state"
-must node_start 1
+log_mark 1
+node_launch 1
+expect "with a zero UUID a member keeps its log" wait_until 60 log_adds 1 "Not joining node .* it is in another cluster"
+node_kill 1
+rm -f "$(node_dir 1)/started"
+end=$(sed -n "s/.*this node's data ($uuid, up to seqno \([0-9]*\)).*/\1/p" "$(node_log 1)" | tail -n 1)
+must node_start 1 --wsrep-provider-options="$options;log.discard=$uuid:$end"
 expect "a joiner with a zero UUID names what is lost" log_says 1 "commits of seqnos [0-9]+ to $last of cluster $uuid.*They are lost"
 
 must keys_table 2 t.k
