@@ -94,7 +94,7 @@ class Script:
         if self.rng.random() < 0.25:
             return self.insert(table, self.origin)
         text, effects = self.rng.choice(choices)
-        return self.sql(text, wait=False, effects=effects)
+        return replace(self.sql(text, wait=False, effects=effects), voids=[table] * text.startswith("RENAME"))
 
     def during(self, fault: str, step: Step) -> Iterator[Step]:
         yield self.fault(fault)
@@ -158,7 +158,8 @@ def no_space(s: Script) -> Iterator[Step]:
     change = f"UPDATE {table} SET tag = {tag}, t = REPEAT('y', 250)"
     yield s.fault(f"fill {s.victims()}")
     yield s.sql(change, wait=False, effects=[[table, 1, tag]])
-    yield s.sql(change.replace(table, s.table(ROWS)), s.rng.randrange(NODES), wait=False)
+    other = s.table(ROWS)
+    yield s.sql(change.replace(table, other) + " WHERE n > 1", s.rng.randrange(NODES), wait=False)
     yield s.fault("free")
 
 
