@@ -18,9 +18,9 @@
  */
 #define LS_RECORD_FORMAT 10
 #define LS_RECORD_FORMAT_LOWEST 9
-#define LS_FORMAT_TRANSPARENT                                                                      \
-    8                           /* for decoders: the first with ls_cluster_plan.transparent_since  \
-                                 */
+/* The first with ls_cluster_plan.transparent_since. Only decoders need it, of the log and of an
+ * archive. */
+#define LS_FORMAT_TRANSPARENT 8
 #define LS_FORMAT_TIEBREAKER 10 /* the first with ls_missing.votes */
 #define LS_FORMAT_STALLED 10    /* the first with ls_member.stalled */
 
