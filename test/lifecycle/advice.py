@@ -299,7 +299,7 @@ def run_each(world, host, match):
 @rule(r"lockstepctl (alter \S+ --cancel)")
 @rule(r"(?<!former site, and )[Tt]ake a (?:new )?(backup)")
 def run(world, host, match):
-    if host not in world.nodes():
+    if host not in world.nodes() or (host in world.mistaken and "If this node is right" in match.string):
         return False
     result = world.ctl(host, match[1] + " --yes" * match[1].startswith(ASKS))
     further = re.search(r"If this one replaces it,[^.]* run 'lockstepctl ([^']+)'", result.err)
