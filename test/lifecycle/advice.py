@@ -111,6 +111,14 @@ def remove(world, host, _):
     return False
 
 
+@rule(r"take it out with 'lockstepctl remove'")
+def remove_clone(world: World, host: Host, _: re.Match) -> bool:
+    """A clone that has joined has its original's name, so the operator gives the UUID of the row with its address."""
+    rows = host.ask("status").get("missing", []) if world.scrapped and host in world.nodes() else []
+    return any(insist(world, host, f"remove {row['uuid']} --yes").ok
+               for row in rows if row["group_address"].split(":")[0] in world.scrapped)
+
+
 def confirm_loss(world, plan):
     """The plan of recover names a seqno, the missing nodes, and for a takeover a time."""
     now, complete = time.time(), plan.get("complete_until", -math.inf)

@@ -26,6 +26,7 @@ class World:
         self.members = []  # the hosts that are meant to be in the cluster
         self.lost = []  # former ones that are gone for good, and that the cluster still expects
         self.mistaken: dict[Host, float] = {}  # since when each may have a history of its own
+        self.scrapped: set[str] = set()  # the addresses of clones that are gone
         self.archive = ""  # the arguments of `backup setup`
         self.endings = []  # a function for each open fault
         self.calm_since = math.inf  # infinite from a fault or a planned outage until the cluster is healthy

@@ -125,6 +125,7 @@ def wrong_clones(world: World, first: Host, step: Step) -> None:
     for clone, original in clones.items():
         def scrap(clone: Host = clone, address: str = clone.address) -> None:
             clone.power_off()
+            world.scrapped.add(clone.address)
             clone.address = address
         world.disturb(scrap)
         original.snapshot(world.lab.work / "snapshot")
