@@ -1,4 +1,4 @@
-# The changelog's steps find and mend what release 0.5.0 has really done to a cluster: a commit that a vote has discarded, and orphans
+# The manual's steps find and mend what release 0.5.0 has really done to a cluster: a commit that a vote has discarded, and orphans
 # after a copying ALTER.
 # shellcheck shell=bash source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
@@ -74,21 +74,21 @@ step() (
 )
 
 say "  the steps for discarded commits"
-expect "the first lists the commit" exits_with 0 step 1 CHANGELOG.md "Commits that a vote" "lockstepctl log --discarded"
+expect "the first lists the commit" exits_with 0 step 1 docs/operating/older-releases.md "Commits that a vote" "lockstepctl log --discarded"
 expect "with its rows" ctl_said "2030-01-03"
 must ctl_exits 0 1 log --discarded --json
 expect "and no other" ctl_json "j['node'] == 'node3' and j['failed'] and j['rows'] == 1"
 seqno=$(jq .seqno "$LS_WORK/ctl.out")
-expect "the second exports it" step 1 CHANGELOG.md "Commits that a vote" "lockstepctl log export"
+expect "the second exports it" step 1 docs/operating/older-releases.md "Commits that a vote" "lockstepctl log export"
 expect "and replays it" step 1 docs/operating/failures.md "A vote has discarded" mariadb-binlog
 for i in 1 2 3; do expect_same "node$i has the booking" 2 "$(ask $i "SELECT id FROM booking")"; done
 
 say "  the steps for orphans"
-shown() { step "$1" CHANGELOG.md "Orphans after an ALTER" "mariadb --table" | grep -cE '^\| +[0-9]'; }
-must step 1 CHANGELOG.md "Orphans after an ALTER" "mariadb -Nr"
+shown() { step "$1" docs/operating/older-releases.md "Orphans after an ALTER" "mariadb --table" | grep -cE '^\| +[0-9]'; }
+must step 1 docs/operating/older-releases.md "Orphans after an ALTER" "mariadb -Nr"
 for i in 1 2 3; do expect_same "the second shows the orphans of node$i" "$(orphans $i)" "$(shown $i)"; done
 best=$(for i in 1 2 3; do echo "$(orphans $i) $i"; done | sort -n | sed -n '1s/.* //p')
-expect "the third succeeds" exits_with 0 step 1 CHANGELOG.md "Orphans after an ALTER" "lockstepctl repair"
+expect "the third succeeds" exits_with 0 step 1 docs/operating/older-releases.md "Orphans after an ALTER" "lockstepctl repair"
 expect "and the nodes are equal" tables_equal "1 2 3" shop.line
 must ask 1 "DELETE FROM line WHERE a NOT IN (SELECT a FROM \`order\`)"
 must tables_equal "1 2 3" shop.line
