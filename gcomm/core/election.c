@@ -366,13 +366,15 @@ static bool learn_commit(struct ls_core *c, const struct ls_msg *m)
  * node grants. */
 static void teach_commit(struct ls_core *c, const struct ls_uuid *candidate, const struct ls_msg *m)
 {
-    uint64_t index = m->u.vote.pos.index < c->config_index ? m->u.vote.pos.index : c->config_index;
+    const uint64_t proven = core_store_last_proven_config(c);
+    const uint64_t config = proven != 0 ? proven : c->config_index;
+    const uint64_t index = m->u.vote.pos.index < config ? m->u.vote.pos.index : config;
     struct ls_log_pos pos;
     struct ls_msg *r;
 
-    if (core_election_may_campaign(c) || index <= m->u.vote.commit || index > c->commit ||
-        !ls_log_pos_is_higher(&c->last, &m->u.vote.pos) || !core_prefetch_pos(c, index) ||
-        !core_store_pos_at(c, index, &pos)) {
+    if (core_election_may_campaign(c) || index <= m->u.vote.commit ||
+        (proven == 0 && index > c->commit) || !ls_log_pos_is_higher(&c->last, &m->u.vote.pos) ||
+        !core_prefetch_pos(c, index) || !core_store_pos_at(c, index, &pos)) {
         return;
     }
     r = core_send(c, candidate, LS_MSG_VOTE_REQ);

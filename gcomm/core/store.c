@@ -296,6 +296,21 @@ static void commit_controls(struct ls_core *c, uint64_t index)
     }
 }
 
+uint64_t core_store_last_proven_config(const struct ls_core *c)
+{
+    uint64_t proven = 0, previous = 0;
+
+    for (size_t i = 0; i < c->control_count; i++) {
+        const struct control *k = &c->controls[i];
+
+        if (k->type == LS_ENTRY_CONFIG) {
+            proven = k->u.config->is_bootstrap ? proven : previous;
+            previous = k->index;
+        }
+    }
+    return proven;
+}
+
 void core_store_act_commit(struct ls_core *c)
 {
     core_act(c, LS_ACT_COMMIT)->u.index = c->commit;

@@ -24,4 +24,8 @@ enum ls_rc core_store_load(struct ls_core *c, const struct ls_core_start *start,
 uint64_t core_store_self_held(const struct ls_core *c);
 void core_store_written(struct ls_core *c, uint64_t index);
 
+/* The index of the last configuration entry beyond the commit index that a later one proves to be
+ * committed (rule 8); 0: none. A restart can lose the commit index, but not this proof. */
+uint64_t core_store_last_proven_config(const struct ls_core *c);
+
 #endif
