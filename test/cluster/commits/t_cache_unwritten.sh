@@ -21,7 +21,8 @@ cat /dev/zero >"${LS_DISK[tmp]}/filler" 2>/dev/null
 # The cache overflows at each point of a statement, the last one included.
 for rows in {100..160..4} 400; do session full "UPDATE t.a SET s = REPEAT(CHAR(65 + $rows % 26), 250) LIMIT $rows"; done >"$LS_WORK/answers"
 must rm "${LS_DISK[tmp]}/filler"
-must grep -q "No space left" "$LS_WORK/answers"
+# MariaDB 11.8 has the cache's file in the data directory, so only the limit below ends a statement there.
+[[ $(sql 1 "SELECT VERSION()") != 10.* ]] || must grep -q "No space left" "$LS_WORK/answers"
 expect_same "a full tmpdir leaves no transaction open" 0 "$(session full "SELECT @@in_transaction")"
 must is_silent session full "INSERT INTO t.b VALUES (1)"
 expect "  and the nodes are equal after the next write" tables_equal "1 2" t.a t.b
