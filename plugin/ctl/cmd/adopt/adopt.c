@@ -465,8 +465,7 @@ const struct ls_ctl_command ls_ctl_adopt_command = {
                    "cluster refuses plain "
                    "connections and the former CA, and every node can `invite`.\n\n"
                    "After an interruption, repeat it. It exits with 4, and changes nothing, if the "
-                   "node is not "
-                   "`Synced` or the cluster's format is below 5.",
+                   "node is not `Synced`.",
     .options = options,
     .flags = LS_CTL_CONNECTS | LS_CTL_CHANGES,
     .run = run,
