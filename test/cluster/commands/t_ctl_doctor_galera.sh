@@ -30,6 +30,11 @@ as_printed durability "" 1
 must ctl_exits 0 1 doctor --key-sql d.t
 must cp "$LS_WORK/ctl.out" "$LS_WORK/key.sql"
 follow primary-key "" --key-sql client 1 -e "source $LS_WORK/key.sql"
+must sql 1 "CREATE TABLE d.h (a INT PRIMARY KEY, col TEXT UNIQUE); INSERT INTO d.h VALUES (1, 'x')"
+follow hash-key "" "Make a prefix of the column unique" sql 1 "ALTER TABLE d.h DROP KEY col, ADD UNIQUE (col(100))"
+must sql 1 "ALTER TABLE d.h DROP KEY col, ADD UNIQUE (col)"
+digest="BINARY(32) AS (UNHEX(SHA2(col, 256))) STORED UNIQUE"
+follow hash-key "" "$digest" sql 1 "ALTER TABLE d.h DROP KEY col, ADD digest $digest"
 consult() { examine_files 1; }
 advised sst-encryption "clear text" "Set ssl-mode=VERIFY_CA, tkey, tcert and tca in [sst]"
 must sql 1 "SET GLOBAL wsrep_sst_method=mariabackup"
