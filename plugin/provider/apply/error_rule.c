@@ -213,7 +213,8 @@ static bool is_file_refused(unsigned code, const char *message)
 
 static bool is_table_unopened(unsigned code, const char *message, size_t size)
 {
-    return code == LS_ER_NO_SUCH_TABLE && ls_absent_table_has_file(message, size);
+    return (code == LS_ER_NO_SUCH_TABLE && ls_absent_table_has_file(message, size)) ||
+           (code == LS_ER_UNKNOWN_VIEW && ls_absent_view_has_file(message, size));
 }
 
 bool ls_error_is_shortage(unsigned code, const char *message)

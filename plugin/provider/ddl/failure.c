@@ -110,24 +110,25 @@ static enum ls_trace trace_of(const struct ls_provider *p, const struct ls_ddl_r
                : LS_TRACE_LEFT;
 }
 
-/* The server calls a table missing if it cannot open its file. Only the error's message tells which
- * table, so without that all of them are checked. */
+/* The server calls an object missing, or one of another kind, if it cannot open its file. So no
+ * error shows a difference while a definition cannot be read. Only the error's message tells which
+ * table is missing, so without that all of them are checked. */
 static bool may_be_unopened(const struct ls_provider *p, const struct ls_ddl_run *r, unsigned error,
                             const char *text)
 {
     struct ls_definitions d;
+    const bool lacks_name =
+        error == LS_ER_NO_SUCH_TABLE && text[0] == '\0' && ls_apply_failure_error(0) == NULL;
 
-    if (error != LS_ER_NO_SUCH_TABLE || text[0] != '\0' || ls_apply_failure_error(0) != NULL) {
-        return false;
-    }
     ls_definitions_read(p->server.data_dir, r->note.ptr, r->note.len, &d);
-    return d.first != 0 && (!d.known || (d.first_exists && !d.lacks_other));
+    return d.first != 0 && (!d.known || (lacks_name && d.first_exists && !d.lacks_other));
 }
 
 struct ls_failure ls_ddl_failure_of(const struct ls_provider *p, const struct ls_ddl_run *r,
                                     unsigned error, const char *text, const wsrep_buf_t *report)
 {
     const struct errors e = read_errors(error, text);
+    const bool is_unopened = e.cause == LS_CAUSE_DATA && may_be_unopened(p, r, error, text);
     const bool is_immaterial =
         ls_ddl_failure_is_harmless(r, error) || ls_ddl_has_failed_by_own_rows(r, error);
 
@@ -137,7 +138,7 @@ struct ls_failure ls_ddl_failure_of(const struct ls_provider *p, const struct ls
         .report = report,
         .origin = r->origin,
         .incarnation = r->incarnation,
-        .own = {.cause = may_be_unopened(p, r, error, text) ? LS_CAUSE_LOCAL : e.cause,
+        .own = {.cause = is_unopened ? LS_CAUSE_LOCAL : e.cause,
                 .is_of_system = e.is_of_system,
                 .trace = is_immaterial ? LS_TRACE_IMMATERIAL : trace_of(p, r, &e),
                 .can_repeat = r->marked && r->gtids.is_known && ls_stored_position_is_hooked(),

@@ -1,5 +1,5 @@
-/* Checks the server's error 1146, "no such table". The server gives it for any definition file that
- * it cannot open, as when it is out of descriptors. */
+/* Checks the server's errors "no such table" and "unknown view". The server gives them for any
+ * definition file that it cannot open, as when it is out of descriptors. */
 #ifndef LS_PROVIDER_MARIADB_SERVER_SCHEMA_ABSENT_TABLE_H
 #define LS_PROVIDER_MARIADB_SERVER_SCHEMA_ABSENT_TABLE_H
 
@@ -9,5 +9,7 @@
 /* Whether the message quotes a 'database.table' whose definition file is not known to be absent. It
  * needs no descriptor. */
 bool ls_absent_table_has_file(const char *message, size_t size);
+/* Whether the message lists a 'database.view,...' whose file is a view's, or cannot be read. */
+bool ls_absent_view_has_file(const char *message, size_t size);
 
 #endif
