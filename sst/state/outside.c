@@ -8,6 +8,7 @@
 #include "wsrep/os/file.h"
 #include "wsrep/os/link.h"
 
+#include <libgen.h>
 #include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -38,6 +39,35 @@ static void read_isl(const char *link, char target[PATH_MAX])
     free(text);
 }
 
+/* Whether the file is there whose name is the link's, up to that length, and the extension. */
+static bool has_sibling(const char *link, size_t length, const char *extension)
+{
+    char path[PATH_MAX + sizeof(".frm")];
+
+    snprintf(path, sizeof(path), "%.*s%s", (int)length, link, extension);
+    return ls_file_exists(path);
+}
+
+/* A missing target alone proves nothing: an SST may have brought only the link. */
+static bool is_stale(const char *link, const char *target)
+{
+    const char *partition = strcasestr(strrchr(link, '/'), "#P#");
+    const size_t stem = strlen(link) - strlen(".isl");
+
+    return !ls_file_exists(target) &&
+           (has_sibling(link, stem, ".ibd") ||
+            !has_sibling(link, partition != NULL ? (size_t)(partition - link) : stem, ".frm"));
+}
+
+static bool is_in_folder(const char *target, const char *schema)
+{
+    char path[PATH_MAX];
+
+    ls_text_copy(path, sizeof(path), target);
+    const char *folder = strrchr(dirname(path), '/');
+    return folder != NULL && strcmp(folder + 1, schema) == 0;
+}
+
 static void add_link(const char *dir, const char *schema, const char *name,
                      struct ls_outside_files *files)
 {
@@ -55,11 +85,16 @@ static void add_link(const char *dir, const char *schema, const char *name,
     }
     snprintf(table, sizeof(table), "%s.%.*s", schema, (int)(extension - name), name);
     files->at = ls_resize_array(files->at, files->count + 1, sizeof(*files->at));
-    files->at[files->count++] =
-        (struct ls_outside_file){ls_strdup(table), ls_strdup(link), ls_strdup(target),
-                                 is_innodb                           ? LS_OUTSIDE_INNODB
-                                 : strncmp(extension, ".MA", 3) == 0 ? LS_OUTSIDE_ARIA
-                                                                     : LS_OUTSIDE_OTHER};
+    files->at[files->count++] = (struct ls_outside_file){
+        .table = ls_strdup(table),
+        .link = ls_strdup(link),
+        .target = ls_strdup(target),
+        .engine = is_innodb                           ? LS_OUTSIDE_INNODB
+                  : strncmp(extension, ".MA", 3) == 0 ? LS_OUTSIDE_ARIA
+                                                      : LS_OUTSIDE_OTHER,
+        .stale = is_innodb && is_stale(link, target),
+        .misplaced = is_innodb && !is_in_folder(target, schema),
+    };
 }
 
 void ls_outside_find(const char *dir, struct ls_outside_files *files)
@@ -94,18 +129,29 @@ void ls_outside_free(struct ls_outside_files *files)
     *files = (struct ls_outside_files){0};
 }
 
-void ls_outside_name_tables(const struct ls_outside_files *files, bool only_aria, char *out,
-                            size_t size)
+static bool is_of_kind(const struct ls_outside_file *f, enum ls_outside_kind kind)
 {
+    if (f->stale) {
+        /* A rebuild leaves such a link under a temporary name, which mariabackup skips. */
+        return kind == LS_OUTSIDE_DROPPED && f->misplaced && strstr(f->table, ".#sql") == NULL;
+    }
+    return kind == LS_OUTSIDE_ANY || (kind == LS_OUTSIDE_MISPLACED && f->misplaced) ||
+           (kind == LS_OUTSIDE_OF_ARIA && f->engine == LS_OUTSIDE_ARIA);
+}
+
+bool ls_outside_name_tables(const struct ls_outside_files *files, enum ls_outside_kind kind,
+                            char *out, size_t size)
+{
+    const char *last = "";
     size_t used = 0, more = 0;
 
     out[0] = '\0';
     for (size_t i = 0; i < files->count; i++) {
         const char *table = files->at[i].table;
-        if ((only_aria && files->at[i].engine != LS_OUTSIDE_ARIA) ||
-            (i > 0 && strcmp(table, files->at[i - 1].table) == 0)) {
+        if (!is_of_kind(&files->at[i], kind) || strcmp(table, last) == 0) {
             continue;
         }
+        last = table;
         if (used + strlen(table) + MORE_CHARS < size) {
             used += (size_t)snprintf(out + used, size - used, "%s%s", used > 0 ? ", " : "", table);
         } else {
@@ -115,6 +161,7 @@ void ls_outside_name_tables(const struct ls_outside_files *files, bool only_aria
     if (more > 0) {
         snprintf(out + used, size - used, " and %zu more", more);
     }
+    return out[0] != '\0';
 }
 
 /* A hash of the directory's identity, which a copy does not have, and of the targets. */

@@ -20,6 +20,8 @@ struct ls_outside_file {
     char *link;
     char *target;
     enum ls_outside_engine engine;
+    bool stale;     /* InnoDB has left the link behind, and no table depends on it */
+    bool misplaced; /* InnoDB's target has stayed in the folder of the table's former schema */
 };
 
 struct ls_outside_files {
@@ -30,9 +32,18 @@ struct ls_outside_files {
 /* Adds the links in the schemas of dir. A directory that cannot be read has none. */
 void ls_outside_find(const char *dir, struct ls_outside_files *files);
 void ls_outside_free(struct ls_outside_files *files);
-/* Writes the names of all tables or of Aria's, as many as fit, and the number of the other ones. */
-void ls_outside_name_tables(const struct ls_outside_files *files, bool only_aria, char *out,
-                            size_t size);
+
+enum ls_outside_kind {
+    LS_OUTSIDE_ANY,
+    LS_OUTSIDE_OF_ARIA,
+    LS_OUTSIDE_MISPLACED,
+    LS_OUTSIDE_DROPPED, /* the stale link of a misplaced table. No other kind has stale links */
+};
+
+/* Writes the names of the tables of that kind, as many as fit, and the number of the other ones.
+ * Returns whether there is one. */
+bool ls_outside_name_tables(const struct ls_outside_files *files, enum ls_outside_kind kind,
+                            char *out, size_t size);
 
 /* Records that the targets are this directory's: those of these links, or with NULL those of all
  * that it has or gets. */

@@ -22,6 +22,8 @@
 
 #define REFUSED_FOR_RSYNC (-EXDEV)
 #define REFUSED_FOR_ARIA (-EMLINK)
+#define REFUSED_AS_MISPLACED (-ENOLINK)
+#define REFUSED_AS_DROPPED (-ESTALE)
 #define NAMES_SIZE 560 /* the longest name fits */
 #define IN_THE_WAY                                                                                 \
     "Files outside the data directory are in the way of the SST, see above. If they are left "     \
@@ -42,12 +44,16 @@ static int check(const struct ls_provider *p, enum ls_script_method method, char
     if (method != LS_SCRIPT_OTHER) {
         ls_outside_find(p->server.data_dir, &files);
     }
-    ls_outside_name_tables(&files, true, names, NAMES_SIZE);
-    if (names[0] != '\0') {
+    if (ls_outside_name_tables(&files, LS_OUTSIDE_OF_ARIA, names, NAMES_SIZE)) {
         error = REFUSED_FOR_ARIA;
-    } else if (method == LS_SCRIPT_RSYNC && files.count > 0) {
-        ls_outside_name_tables(&files, false, names, NAMES_SIZE);
+    } else if (ls_outside_name_tables(&files, LS_OUTSIDE_MISPLACED, names, NAMES_SIZE)) {
+        error = REFUSED_AS_MISPLACED;
+    } else if (method == LS_SCRIPT_RSYNC &&
+               ls_outside_name_tables(&files, LS_OUTSIDE_ANY, names, NAMES_SIZE)) {
         error = REFUSED_FOR_RSYNC;
+    } else if (method == LS_SCRIPT_MARIABACKUP &&
+               ls_outside_name_tables(&files, LS_OUTSIDE_DROPPED, names, NAMES_SIZE)) {
+        error = REFUSED_AS_DROPPED;
     }
     ls_outside_free(&files);
     return error;
@@ -55,13 +61,22 @@ static int check(const struct ls_provider *p, enum ls_script_method method, char
 
 const char *ls_outside_tables_refusal(int64_t error)
 {
-    return error == REFUSED_FOR_RSYNC
-               ? "rsync cannot copy tables with a DATA DIRECTORY or INDEX DIRECTORY. Set "
-                 "wsrep_sst_method=mariabackup on the joiner, and wsrep_sst_auth on the donor"
-           : error == REFUSED_FOR_ARIA
-               ? "An SST cannot copy Aria tables with a DATA DIRECTORY or INDEX DIRECTORY. Copy "
-                 "their rows into new tables without it, and drop them"
-               : NULL;
+    switch (error) {
+    case REFUSED_FOR_RSYNC:
+        return "rsync cannot copy tables with a DATA DIRECTORY or INDEX DIRECTORY. Set "
+               "wsrep_sst_method=mariabackup on the joiner, and wsrep_sst_auth on the donor";
+    case REFUSED_FOR_ARIA:
+        return "An SST cannot copy Aria tables with a DATA DIRECTORY or INDEX DIRECTORY. Copy "
+               "their rows into new tables without it, and drop them";
+    case REFUSED_AS_MISPLACED:
+        return "An SST cannot copy tables with a DATA DIRECTORY that were renamed into another "
+               "database. Rebuild them with ALTER TABLE ... FORCE";
+    case REFUSED_AS_DROPPED:
+        return "mariabackup fails at the .isl files that dropped tables have left in the data "
+               "directory. Delete the .isl files of those tables on each node";
+    default:
+        return NULL;
+    }
 }
 
 int ls_outside_tables_check(const struct ls_provider *p, const char *method)
@@ -212,7 +227,7 @@ void ls_outside_tables_end(struct ls_provider *p)
     ls_outside_free(&p->transfer->outside);
     /* The table was created after the donor's check, or the donor runs the previous release. */
     const int error = check(p, own_method(), names);
-    if (error != 0) {
+    if (error != 0 && error != REFUSED_AS_DROPPED) {
         ls_error_log("SST failed: it lacks the files of %s", names);
         ls_fatal_abort(p, ls_outside_tables_refusal(error));
     }

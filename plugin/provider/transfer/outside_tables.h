@@ -1,9 +1,10 @@
 /* Takes tables with a DATA DIRECTORY (sst/state/outside.h) through an SST.
  *
  * rsync's script copies only their links, so a donor refuses it. mariabackup fails, hangs or omits
- * the table at a link of Aria, so a donor refuses that too. It copies the other files,
- * but fails at its very end if the joiner has one at InnoDB's path. So the joiner deletes its own
- * targets when the script has deleted their links, and names any other file that is in the way. */
+ * the table at a link of Aria, and puts a misplaced target where no link leads, so a donor refuses
+ * those too. It copies the other files, but fails at its very end if the joiner has one at InnoDB's
+ * path. So the joiner deletes its own targets when the script has deleted their links, and names
+ * any other file that is in the way. */
 #ifndef LS_PROVIDER_TRANSFER_OUTSIDE_TABLES_H
 #define LS_PROVIDER_TRANSFER_OUTSIDE_TABLES_H
 

@@ -12,6 +12,13 @@
     "SELECT DISTINCT REPLACE(SUBSTRING_INDEX(NAME, '#P#', 1), '/', '.') AS name "                  \
     "FROM information_schema.INNODB_SYS_TABLESPACES "                                              \
     "WHERE NAME LIKE '%/%' AND FILENAME LIKE '/%' ORDER BY 1"
+/* A tablespace is named after its path, which a rename into another database does not change. */
+#define MISPLACED                                                                                  \
+    "SELECT DISTINCT REPLACE(SUBSTRING_INDEX(t.NAME, '#P#', 1), '/', '.') AS name "                \
+    "FROM information_schema.INNODB_SYS_TABLESPACES s "                                            \
+    "JOIN information_schema.INNODB_SYS_TABLES t USING (SPACE) "                                   \
+    "WHERE s.NAME LIKE '%/%' AND FILENAME LIKE '/%' AND t.NAME NOT LIKE '%/FTS!_%' ESCAPE '!' "    \
+    "AND SUBSTRING_INDEX(t.NAME, '/', 1) <> SUBSTRING_INDEX(s.NAME, '/', 1) ORDER BY 1"
 /* The other storage engines show it only in SHOW CREATE TABLE. */
 #define CANDIDATES                                                                                 \
     "SELECT CONCAT(TABLE_SCHEMA, '.', TABLE_NAME) AS name, CONCAT('`', REPLACE(TABLE_SCHEMA, "     \
@@ -49,11 +56,16 @@ static bool has_directory(struct ls_ctl_node *n, const json_t *table)
 }
 
 /* A failure is not reported: the checks of tables ask the same, and do. */
-static void find_tables(struct ls_ctl_node *n, struct names *aria, struct names *others)
+static void find_tables(struct ls_ctl_node *n, struct names *aria, struct names *misplaced,
+                        struct names *others)
 {
     json_auto_t *of_innodb = ls_ctl_rows(n, "%s", OF_INNODB);
     json_auto_t *candidates = ls_ctl_rows(n, "%s", CANDIDATES);
+    json_auto_t *renamed = json_array_size(of_innodb) > 0 ? ls_ctl_rows(n, "%s", MISPLACED) : NULL;
 
+    for (size_t i = 0; i < json_array_size(renamed); i++) {
+        add_name(misplaced, json_array_get(renamed, i));
+    }
     for (size_t i = 0; i < json_array_size(of_innodb); i++) {
         add_name(others, json_array_get(of_innodb, i));
     }
@@ -68,13 +80,13 @@ static void find_tables(struct ls_ctl_node *n, struct names *aria, struct names 
 void ls_doctor_check_outside_tables(struct ls_doctor *d)
 {
     struct ls_ctl_node *donor = ls_doctor_first_synced(d);
-    struct names aria = {0}, others = {0};
+    struct names aria = {0}, misplaced = {0}, others = {0};
 
     if (donor == NULL) {
         return;
     }
     donor->timeout_us = d->timeout_us;
-    find_tables(donor, &aria, &others);
+    find_tables(donor, &aria, &misplaced, &others);
     donor->timeout_us = ls_ctl_common.timeout_us;
     LS_EACH_NODE (n, d->cluster) {
         const enum ls_script_method method =
@@ -87,6 +99,12 @@ void ls_doctor_check_outside_tables(struct ls_doctor *d)
                 "An SST cannot copy Aria tables with a DATA DIRECTORY or INDEX DIRECTORY: %s.",
                 ls_ctl_buf_text(&aria.text));
         }
+        if (method != LS_SCRIPT_OTHER && misplaced.count > 0) {
+            ls_doctor_report(d, n, LS_DOCTOR_WARNING, "Rebuild them with ALTER TABLE ... FORCE.",
+                             "An SST cannot copy tables with a DATA DIRECTORY that were renamed "
+                             "into another database: %s.",
+                             ls_ctl_buf_text(&misplaced.text));
+        }
         if (method == LS_SCRIPT_RSYNC && others.count > 0) {
             ls_doctor_report(
                 d, n, LS_DOCTOR_WARNING, "Set wsrep_sst_method=mariabackup, with wsrep_sst_auth.",
@@ -95,5 +113,6 @@ void ls_doctor_check_outside_tables(struct ls_doctor *d)
         }
     }
     ls_ctl_buf_free(&aria.text);
+    ls_ctl_buf_free(&misplaced.text);
     ls_ctl_buf_free(&others.text);
 }
