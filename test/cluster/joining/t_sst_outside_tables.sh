@@ -56,7 +56,7 @@ for transport in group script; do
     runs 0 1 doctor --json >/dev/null
     expect "doctor names the tables for the node with rsync" ctl_json \
         'sorted(f["problem"].split(": ")[1] for f in j["findings"] if f["check"] == "sst-tables") == ["t.aria.", "t.far, t.parts, t.myisam."]'
-    must on 2 sed -i -E "s/sst.transport=group;//; s/^(wsrep_provider_options *= *\"?)/\1sst.transport=$transport;/" $NODE_FILE
+    must on 2 sed -i "s/sst.transport=group/sst.transport=$transport/" $NODE_FILE
     must fall_behind
     must launch mariabackup
     must has_exited
@@ -70,6 +70,7 @@ for transport in group script; do
     expect "  and its files" on 2 test -e $volume/t/far.ibd
     must launch mariabackup
     must is_synced 2
+    expect "by that transport" eval "query 2 'SELECT @@wsrep_provider_options' | grep -q 'sst.transport = $transport'"
     expect_same "with all rows" "$(rows_of 1)" "$(rows_of 2)"
     expect "InnoDB's files are on the volume" on 2 test -e $volume/t/far.ibd -a -e "$volume/t/parts#P#far.ibd"
     expect "MyISAM's former file is named" said 2 "The file $volume/myisam.MYD is no longer used"
