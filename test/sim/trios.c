@@ -47,8 +47,16 @@ static bool serves(const struct ls_node *n, uint64_t acked)
     return st.primary && n->srv.delivered >= acked && me != NULL && me->role == LS_MEMBER_VOTER;
 }
 
-/* Waits until the other two nodes have acknowledged a new commit, and serve. */
-static bool await_service(const struct ls_node *failed)
+/* An arbitrator does not lead, so the node beside it must be able to fetch what it lacks. */
+static bool has_possible_leader(const struct ls_node *returning, const struct ls_node *survivor)
+{
+    return !survivor->arbiter ||
+           ls_disk_base(&survivor->disk).index <= ls_host_position((struct ls_node *)returning);
+}
+
+/* Waits until the other two nodes have acknowledged a new commit, and serve. `returning` is the one
+ * of them that was away, or NULL. An arbitrator may still purge what it was told to spare. */
+static bool await_service(const struct ls_node *failed, const struct ls_node *returning)
 {
     struct ls_world *w = failed->world;
     const struct ls_node *a = &w->nodes[(failed->slot + 1) % NODES];
@@ -61,8 +69,10 @@ static bool await_service(const struct ls_node *failed)
             return true;
         }
     }
-    ls_oracle_fail(&w->oracle, "trio: nodes %d and %d do not serve without node %d", a->slot,
-                   b->slot, failed->slot);
+    if (returning == NULL || has_possible_leader(returning, third(returning, failed))) {
+        ls_oracle_fail(&w->oracle, "trio: nodes %d and %d do not serve without node %d", a->slot,
+                       b->slot, failed->slot);
+    }
     return false;
 }
 
@@ -126,7 +136,7 @@ static bool stop_and_start(struct ls_node *n, const struct ls_node *failed)
         run_for(w, bit(failed) | bit(n), STEP_US);
     }
     n->start_at = w->now;
-    return await_service(failed);
+    return await_service(failed, NULL);
 }
 
 /* The node has no vote from before, so nothing is committed until the second one is back. */
@@ -142,13 +152,6 @@ static void return_empty(struct ls_node *n, const struct ls_node *second)
     if (w->oracle.order_count > before) {
         ls_oracle_fail(&w->oracle, "trio: node %d has voted with an empty disk", n->slot);
     }
-}
-
-/* An arbitrator does not lead, so the node beside it must be able to fetch what it lacks. */
-static bool has_possible_leader(const struct ls_node *returning, const struct ls_node *survivor)
-{
-    return !survivor->arbiter ||
-           ls_disk_base(&survivor->disk).index <= ls_host_position((struct ls_node *)returning);
 }
 
 static bool is_well_and_equal(const struct ls_world *w)
@@ -193,7 +196,7 @@ static struct ls_node *take_turn(struct ls_node *first)
         return NULL;
     }
     bring_back(first, survivor);
-    return await_service(second) ? second : NULL;
+    return await_service(second, first) ? second : NULL;
 }
 
 void ls_trios_run(struct ls_world *w)
@@ -213,7 +216,7 @@ void ls_trios_run(struct ls_world *w)
         w->nodes[i].next_submit = w->now;
     }
     fail(away);
-    away = await_service(away) ? away : NULL;
+    away = await_service(away, NULL) ? away : NULL;
     for (int64_t turns = ls_world_between(w, 1, 3); turns > 0 && away != NULL; turns--) {
         away = take_turn(away);
     }
