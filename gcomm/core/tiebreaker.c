@@ -67,11 +67,15 @@ bool core_tiebreaker_holds_back(struct ls_core *c, const struct ls_config *next)
 }
 
 /* A node that restarts may not know that its last configuration has committed, and then needs a
- * quorum of the one before too. If that had one voter, the tiebreaker would not help. A further
- * configuration entry proves the commit (rule 8). */
+ * quorum of the one before too. After votes were added, that can take a further node: if they were
+ * an even number before, or if there is a tiebreaker now. A further configuration entry proves the
+ * commit (rule 8). */
 void core_tiebreaker_committed(struct ls_core *c, const struct ls_config *before)
 {
+    const uint32_t votes = ls_config_votes(before);
+
     LS_ASSERT(c->role == LS_ROLE_LEADER);
-    c->leader.restates = ls_config_tiebreaker(&c->committed) != NULL &&
-                         ls_config_votes(&c->committed) > ls_config_votes(before);
+    c->leader.restates =
+        ls_config_votes(&c->committed) > votes &&
+        ((votes > 0 && votes % 2 == 0) || ls_config_tiebreaker(&c->committed) != NULL);
 }
