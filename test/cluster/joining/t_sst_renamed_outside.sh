@@ -49,6 +49,8 @@ must needs_sst mariabackup
 expect_same "the donor names its link" staging.dropped "$(refused_tables)"
 must said 2 'Delete the .isl files of those tables'
 must on 1 rm /var/lib/mysql/staging/dropped.isl
+# The mariabackup of 11.8 puts files in its own way while the redo log has the rebuilds.
+must server_down 1 && must server_up 1
 must needs_sst mariabackup
 expect_same "after all advice the SST brings all rows" "3 7" "$(rows_of 2)"
 
