@@ -90,6 +90,9 @@ static bool serves_other_node(const struct ls_node *n, const struct ls_need *nee
     struct ls_core_status st;
     ls_core_get_status(n->core, &st);
     uint8_t type = ev->type == LS_EV_MESSAGE ? ev->u.message.msg->type : 0;
+    if (type == LS_MSG_VOTE_REQ && n->disk.half) {
+        return false; /* it sends a JOIN before its vote (rule 22) */
+    }
     return type != LS_MSG_APPEND && type != LS_MSG_ENTRIES && type != LS_MSG_WELCOME &&
            ((ev->type != LS_EV_TICK && ev->type != LS_EV_FLUSH) || st.role == LS_ROLE_LEADER);
 }
