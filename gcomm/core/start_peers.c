@@ -126,6 +126,13 @@ bool ls_start_peers_leads_to(const struct ls_start_peers *s, const struct ls_sta
     return leads;
 }
 
+/* Such a node has no component to look for. If it waited, it would elect itself meanwhile, and
+ * serve beside the component that it has found. */
+static bool is_only_member(const struct ls_start_peers *s, const struct ls_config *c)
+{
+    return c->count == 1 && ls_uuid_equal(&c->members[0].id, &s->self);
+}
+
 bool ls_start_peers_may_ask(const struct ls_start_peers *s, const struct ls_start_scene *now,
                             const struct ls_start_peer *peer)
 {
@@ -135,7 +142,8 @@ bool ls_start_peers_may_ask(const struct ls_start_peers *s, const struct ls_star
     if (!ls_start_peers_leads_to(s, now, peer)) {
         return false;
     }
-    if (c->count == 0 || now->superseded || is_in_epoch(peer, &c->group, &c->epoch_id)) {
+    if (c->count == 0 || now->superseded || is_only_member(s, c) ||
+        is_in_epoch(peer, &c->group, &c->epoch_id)) {
         return true;
     }
     for (size_t i = 0; i < now->count && now->waiting_us < OWN_PATIENCE_US; i++) {
@@ -146,7 +154,8 @@ bool ls_start_peers_may_ask(const struct ls_start_peers *s, const struct ls_star
     return now->list_tried && !own_runs;
 }
 
-bool ls_start_peers_awaits_other(const struct ls_start_scene *now, const struct ls_config *lacking)
+bool ls_start_peers_awaits_other(const struct ls_start_peers *s, const struct ls_start_scene *now,
+                                 const struct ls_config *lacking)
 {
     bool other = !now->list_tried;
 
@@ -157,7 +166,7 @@ bool ls_start_peers_awaits_other(const struct ls_start_scene *now, const struct 
         other = other || (p->up && p->primary && ls_uuid_equal(&p->group, &lacking->group) &&
                           (m == NULL || m->incarnation != p->incarnation));
     }
-    return other && !now->superseded;
+    return other && !now->superseded && !is_only_member(s, now->config);
 }
 
 bool ls_start_peers_is_wary(const struct ls_start_peers *s)

@@ -68,7 +68,8 @@ bool ls_start_peers_may_ask(const struct ls_start_peers *s, const struct ls_star
                             const struct ls_start_peer *peer);
 /* The component with this configuration lacks this node's commits. True: another one may have
  * them, so it is too early to exit. */
-bool ls_start_peers_awaits_other(const struct ls_start_scene *now, const struct ls_config *lacking);
+bool ls_start_peers_awaits_other(const struct ls_start_peers *s, const struct ls_start_scene *now,
+                                 const struct ls_config *lacking);
 /* The files may be a copy with its original's member id, which must not vote in its place. The node
  * then exchanges only epochs with a peer that it is not led to. */
 bool ls_start_peers_is_wary(const struct ls_start_peers *s);

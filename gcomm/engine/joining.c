@@ -102,7 +102,7 @@ static bool awaits_other(struct ls_engine *e, const struct ls_config *lacking)
     struct scene s;
 
     describe(e, &s);
-    return ls_start_peers_awaits_other(&s.now, lacking);
+    return ls_start_peers_awaits_other(&e->joining.rule, &s.now, lacking);
 }
 
 bool engine_joining_is_wary(const struct ls_engine *e)

@@ -408,7 +408,7 @@ static bool may_be_replaced(struct machine *m, const struct ls_msg *msg)
         m->refused = plan.position;
         m->v.refused_seqno = plan.position.seqno;
         const struct ls_start_scene now = scene_of(m);
-        m->ends = !ls_start_peers_awaits_other(&now, c);
+        m->ends = !ls_start_peers_awaits_other(&m->rule, &now, c);
         return false;
     }
     if (m->v.disk.db.valid && ls_uuid_equal(&m->v.group, &c->group) &&

@@ -385,6 +385,17 @@ static void test_own_component_goes_first(void **state)
     assert_false(ls_start_peers_may_ask(&home, &now, &p[0]));
     now.waiting_us = 60000000; /* that peer is frozen */
     assert_true(ls_start_peers_may_ask(&home, &now, &p[0]));
+
+    /* The only member waits for nothing, unlike a node that has left it. */
+    struct ls_config one = two;
+    one.count = 1;
+    now = (struct ls_start_scene){.config = &one, .peers = p, .count = 1};
+    one.members[0].id = home.self;
+    assert_true(ls_start_peers_may_ask(&home, &now, &p[0]));
+    assert_false(ls_start_peers_awaits_other(&home, &now, &two));
+    one.members[0].id = p[1].id;
+    assert_false(ls_start_peers_may_ask(&home, &now, &p[0]));
+    assert_true(ls_start_peers_awaits_other(&home, &now, &two));
 }
 
 static struct ls_start_plan decide_again(const struct ls_start_evidence *ev)
