@@ -146,5 +146,9 @@ node_kill 3 # while it lives, an empty server that hears of it founds no second 
 for i in 1 2; do log_forget $i && node_wipe $i; done
 must cluster_launch
 must arbitrator_launch 3
+expect "it keeps the former cluster's log" wait_until 60 log_says 3 "Not joining node .* empty the arbitrator's directory"
+must node_stop 3
+must find "$(arbitrator_state 3)" -mindepth 1 -delete
+must arbitrator_launch 3
 expect "it joins the new cluster" cluster_wait_size 3 1 2
 expect "and votes there" wait_until 60 arbitrator_counts 3 1

@@ -108,13 +108,13 @@ must node_start 4
 expect "a node of another cluster: it has the cluster's data" tables_equal "1 2 3 4" t.still
 must node_stop 4
 
-# A copy of a living node's directory.
+# A copy of a living node's directory. Under the name node4, which the cluster knows, it would join as a new member.
 must node_stop 3
 rm -rf "$other" && cp -a "$data" "$other"
 sed -i 's/^seqno:.*/seqno: -1/' "$other/grastate.dat" # after a clean shutdown the copy would take a new id
 must node_start 3
 log_forget 4
-node_launch 4
+node_launch 4 --wsrep-node-name=copy
 expect "a copy of a living node is told that it is one" wait_until 60 log_says 4 "copy of"
 expect "with what to do" log_says 4 "remove its grastate.dat and lockstep-identity.sst"
 expect "and is not let in" eval "! node_is_synced 4"

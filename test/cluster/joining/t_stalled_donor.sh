@@ -2,6 +2,7 @@
 # shellcheck shell=bash source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
 . "$(dirname "$0")/apply_again.sh"
+[ "${PATCHES:-}" != no ] || test_skip "a node without patches leaves where this one stalls"
 test_begin
 must cluster_start_with_tmpdirs
 must sql 1 "CREATE DATABASE t; CREATE TABLE t.b (id INT PRIMARY KEY, b LONGBLOB)"

@@ -75,8 +75,15 @@ expect "nothing is lost" nothing_lost c 3 t.own
 same_rows "started with the position"
 
 must node_stop 3
-must start_bare --wsrep-start-position=11111111-2222-3333-4444-555555555555:7
+foreign=--wsrep-start-position=11111111-2222-3333-4444-555555555555:7
+rm -f "$(node_dir 3)/started"
+log_forget 3
+node_launch 3 "$foreign"
+expect "the position of another cluster: it keeps its data" wait_until 60 log_says 3 "Not joining node .* remove grastate.dat"
 expect "the position of another cluster: it is told" log_says 3 "one of them is another cluster's"
+must node_stop 3
+must rm "$data/grastate.dat"
+must start_bare "$foreign"
 expect "the position of another cluster: not believed" log_says 3 "SST received:"
 must node_stop 3
 
