@@ -18,6 +18,7 @@ expect "Galera needs InnoDB to sync" finding durability error node1 "Galera sync
 expect "a table" finding primary-key warning "" "without a primary key"
 expect "a difference" finding differences warning "" evs.suspect_timeout
 expect "quorum" finding quorum warning "node1 node2" "2 members"
+expect "only listed nodes can be missed" finding missing-nodes note "" "in wsrep_cluster_address, because Galera does not remember"
 expect "the local certificate is read from its file" finding certificate warning node1 expires
 expect "the other one cannot be" finding certificate note node2 "cannot be read"
 expect "the SST is unencrypted" finding sst-encryption warning node1 "clear text"

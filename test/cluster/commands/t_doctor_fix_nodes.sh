@@ -22,7 +22,6 @@ advised node-names "" "Give each node its own wsrep_node_name"
 advised differences version "Finish the upgrade"
 must restart_node 2
 cured
-advised missing-nodes wsrep_cluster_address "List every node there"
 follow cluster-format "" 'Run `lockstepctl upgrade-format`' eventually ctl_exits 0 1 upgrade-format --yes
 follow quorum "" "One of them can be an arbitrator" arbitrator_launch 3
 must ctl_exits 0 1 set pc.weight=2
