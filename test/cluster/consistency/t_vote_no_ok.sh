@@ -7,7 +7,10 @@ test_begin
 must cluster_start 3
 must sql 1 "CREATE DATABASE t; USE t; CREATE TABLE r (id INT PRIMARY KEY, v INT); CREATE TABLE held (id INT AUTO_INCREMENT PRIMARY KEY)"
 
-applier_waits() { [ -n "$(sql 1 "SELECT 1 FROM information_schema.PROCESSLIST WHERE STATE LIKE 'Waiting for table%'")" ]; }
+# The server has two names for an applier's wait for a metadata lock.
+applier_waits() {
+    [ -n "$(sql 1 "SELECT 1 FROM information_schema.PROCESSLIST WHERE STATE RLIKE '^Waiting (for table|to execute in isolation)'")" ]
+}
 is_out() { [ "$(status 1 wsrep_local_state_comment)" = Inconsistent ]; }
 
 # is_refused TEXT SQL: its turn on node 1 comes only after the other nodes have voted it down.

@@ -11,7 +11,10 @@ must sql 1 "CREATE DATABASE t; USE t; CREATE TABLE b (id INT PRIMARY KEY, b LONG
 must tables_equal "1 2 3" t.k
 
 has_sent() { [ "$(status 1 wsrep_replicated)" -gt "$1" ]; }
-applier_waits() { [ -n "$(sql 1 "SELECT 1 FROM information_schema.PROCESSLIST WHERE STATE LIKE 'Waiting for table%'")" ]; }
+# The server has two names for an applier's wait for a metadata lock.
+applier_waits() {
+    [ -n "$(sql 1 "SELECT 1 FROM information_schema.PROCESSLIST WHERE STATE RLIKE '^Waiting (for table|to execute in isolation)'")" ]
+}
 set_mode() { local i && for i in "${@:2}"; do chmod "$1" "${LS_DISK[$i]}" || return 1; done; }
 is_plain_synced() { [ "$(status "$1" wsrep_local_state_comment)" = Synced ]; }
 
