@@ -27,13 +27,19 @@ if [ "${PATCHES:-}" = no ]; then
     exit 0
 fi
 
-# stands STATEMENT QUERY VALUE
+has_long_pause() { [ "$(tail -n +$((LS_MARK[$1] + 1)) "$(node_log "$1")" | grep -c "Query apply failed")" -ge 6 ]; }
+end_fault() { set_mode u+w; }
+# MariaDB goes on with ADD PARTITION when it has failed to write the new definition. If the later steps succeed, it deletes the
+# table's .frm file, and the node rightly leaves. So that fault ends in the pause of 3 s after the sixth attempt.
+end_fault_between_attempts() { wait_until 30 eval 'has_long_pause 2 && has_long_pause 3' && end_fault; }
+
+# stands STATEMENT QUERY VALUE [END]
 stands() {
     log_mark 2 3
     must set_mode a-w
     expect "$1 gets its OK" sql 1 "USE t; $1"
     must wait_until 30 eval 'has_failed 2 && has_failed 3'
-    must set_mode u+w
+    must "${4:-end_fault}"
     expect_same "  and takes effect on all nodes" "$3 $3 $3" "$(everywhere "$2")"
     must sql 2 "INSERT INTO beat.b VALUES ()"
     must tables_equal "1 2 3" beat.b
@@ -45,7 +51,7 @@ stands "TRUNCATE full" "SELECT COUNT(*) FROM full" 0
 stands "RENAME TABLE old TO new" "SELECT COUNT(*) FROM new" 0
 stands "CREATE VIEW v AS SELECT 7" "SELECT * FROM v" 7
 stands "CREATE TRIGGER g BEFORE INSERT ON new FOR EACH ROW SET NEW.id = 1" "SELECT COUNT(*) FROM information_schema.TRIGGERS WHERE TRIGGER_NAME = 'g'" 1
-stands "ALTER TABLE parts ADD PARTITION (PARTITION b VALUES LESS THAN (9))" "$(count PARTITIONS "TABLE_NAME = 'parts'")" 2
+stands "ALTER TABLE parts ADD PARTITION (PARTITION b VALUES LESS THAN (9))" "$(count PARTITIONS "TABLE_NAME = 'parts'")" 2 end_fault_between_attempts
 stands "CREATE OR REPLACE TABLE fresh (n INT)" "SELECT COUNT(n) FROM fresh" 0
 stands "DROP VIEW v" "$(count TABLES "TABLE_NAME = 'v'")" 0
 stands "DROP TABLE gone" "$(count TABLES "TABLE_NAME = 'gone'")" 0
