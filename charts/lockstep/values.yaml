@@ -30,8 +30,8 @@ settings:
   wsrep_slave_threads: 4
   innodb_buffer_pool_size: 512M
 providerOptions: {}
-# The provider option cluster.transparent, for a new cluster.
-transparent: false
+# The provider option cluster.transparent, for a new cluster. Empty: on, if the server has the patches.
+transparent: ""
 # cluster.other_engines likewise: convert, refuse or keep.
 otherEngines: ""
 

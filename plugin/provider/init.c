@@ -57,6 +57,7 @@
 #include "wsrep/base/alloc.h"
 #include "wsrep/base/logger.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -184,6 +185,23 @@ static enum ls_rc read_patches_variable(struct ls_provider_settings *s, struct l
     return LS_OK;
 }
 
+/* The environment's options come first, so those of the option file override them. */
+static enum ls_rc load_given(struct ls_provider *p, const char *options, struct ls_error *err)
+{
+    const char *defaults = getenv("LOCKSTEP_PROVIDER_OPTIONS");
+
+    if (defaults == NULL || defaults[0] == '\0') {
+        return ls_provider_options_load(p->options, options, err);
+    }
+    const size_t size = strlen(defaults) + strlen(options) + 2;
+    char *both = ls_alloc_raw(size);
+
+    snprintf(both, size, "%s;%s", defaults, options);
+    const enum ls_rc rc = ls_provider_options_load(p->options, both, err);
+    free(both);
+    return rc;
+}
+
 /* A restore takes no options, but the server reads them back, so they exist with their defaults. */
 static enum ls_rc load_options(struct ls_provider *p, const struct wsrep_init_args *args,
                                struct ls_provider_settings *out, struct ls_error *err)
@@ -192,7 +210,7 @@ static enum ls_rc load_options(struct ls_provider *p, const struct wsrep_init_ar
         ls_provider_options_create(p->server.data_dir, args->node_address, &p->options, err);
 
     if (rc == LS_OK && !ls_restore_is_asked(args->options)) {
-        rc = ls_provider_options_load(p->options, args->options != NULL ? args->options : "", err);
+        rc = load_given(p, args->options != NULL ? args->options : "", err);
     }
     if (rc == LS_OK) {
         ls_provider_options_get(p->options, out);

@@ -25,6 +25,8 @@ enum ls_ability {
     (LS_CAN_SHARE_IDS | LS_CAN_SHARE_LOCKS | LS_CAN_SHARE_SEQUENCES | LS_CAN_SHARE_EVENTS |        \
      LS_CAN_CONVERT_ENGINES)
 #define LS_ABILITIES_ALL (((unsigned)LS_CAN_CONVERT_ENGINES << 1) - 1)
+/* No ability, but sent with them: the operator has chosen cluster.transparent=no on that node. */
+#define LS_DECLINES_SWITCH (1U << 31)
 
 struct ls_ability_text {
     unsigned bit;

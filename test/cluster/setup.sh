@@ -60,14 +60,13 @@ setup_first_node() {
     must in_space 1 ip address del 192.0.2.1/32 dev eth0
     must query 1 "USE shop; CREATE SEQUENCE numbers; CREATE TABLE old (id INT PRIMARY KEY) ENGINE=MyISAM; INSERT INTO old VALUES (1);
         CREATE EVENT nightly ON SCHEDULE EVERY 1 DAY STARTS NOW() + INTERVAL 1 DAY DO DO 1"
-    expect "the schema is checked first" unchanged 0 1 'INCREMENT BY 0;' init production --dry-run --fix-schema
-    expect "  for storage engines too" ctl_said 'ALTER TABLE .*old. ENGINE=InnoDB;'
-    expect "  and for events" ctl_said 'Only this node will run them'
+    expect "the schema is checked first" unchanged 0 1 'ALTER TABLE .*old. ENGINE=InnoDB;' init production --dry-run --fix-schema
+    expect "  where sequences and events need no change" eval '! ctl_said "INCREMENT BY 0|Only this node will run them"'
     expect "on a terminal, it asks whether to go on" eval \
         "exits_with 4 on 1 script -qec 'lockstepctl init production' /dev/null <<<n && ctl_said 'with this schema as it is'"
     must killed_at 1 "${CERTIFICATES[0]}" init production --fix-schema
     must runs 0 1 init production --dry-run --json
-    expect "--fix-schema leaves only the note on events" ctl_json '[f["check"] for f in j["findings"]] == ["events"]'
+    expect "--fix-schema leaves no finding" ctl_json 'not j.get("findings")'
     expect "a dry run shows the file" unchanged 0 1 "wsrep_node_address += ${LS_HOST[1]}\$" init production --dry-run
     expect "  and that the SQL port opens" ctl_said "Open the SQL port 3306 on all addresses"
 
@@ -146,8 +145,8 @@ setup_second_node() {
     expect "after a power cut in the SST it finishes, without a valid invitation" runs 0 2 join "$WORD"
     must ctl_said "has joined cluster|already"
     expect "it has the cluster's data, though the script's port is closed" has_rows 2 1
-    expect_same "the first node's event stays there" "ENABLED SLAVESIDE_DISABLED" \
-        "$(for step in 1 2; do query $step "SELECT status FROM mysql.event"; done | paste -sd ' ')"
+    # shellcheck disable=SC2016 # for eval
+    expect "the first node's event is the cluster's" eventually eval '[ "$(query 2 "SELECT status FROM mysql.event")" = ENABLED ]'
     must query 1 "DROP EVENT shop.nightly"
     expect "it has lost its own data" on 2 test ! -e /var/lib/mysql/mine
     expect "once more, it changes nothing" unchanged 0 2 "already" join "$WORD"

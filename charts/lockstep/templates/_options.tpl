@@ -26,9 +26,9 @@ socket.ssl_key=/run/tls/tls.key;socket.ssl_cert=/run/tls/tls.crt;socket.ssl_ca=/
 {{- define "lockstep.optionFile" -}}
 {{- $provider := dict }}
 {{- include "lockstep.flatten" (list $provider "" .Values.providerOptions) }}
-{{- if eq (include "lockstep.value" (list "transparent" (dict "type" "boolean") (.Values.transparent | default false) false)) "yes" }}
+{{- if not (has (toString .Values.transparent) (list "" "<nil>")) }}
 {{- if hasKey $provider "cluster.transparent" }}{{ fail "Set either transparent, or cluster.transparent in providerOptions" }}{{ end }}
-{{- $_ := set $provider "cluster.transparent" true }}
+{{- $_ := set $provider "cluster.transparent" (eq (include "lockstep.value" (list "transparent" (dict "type" "boolean") .Values.transparent false)) "yes") }}
 {{- end }}
 {{- $types := .Files.Get "files/provider-types.yaml" | fromYaml }}
 {{- if not (has (toString .Values.otherEngines) (list "" "<nil>")) }}

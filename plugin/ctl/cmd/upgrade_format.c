@@ -86,6 +86,12 @@ static enum ls_ctl_exit raise_to(struct ls_ctl_node *n, int64_t format, json_t *
     ls_ctl_say(LS_CTL_PLAIN, "The cluster format is %s. Format %" PRId64 " enables %s.",
                ls_ctl_status(n, "lockstep_format"), format,
                ls_ctl_status(n, "lockstep_format_enables"));
+    if (ls_ctl_status_is(n, "lockstep_transparent", "OFF")) {
+        ls_ctl_say(LS_CTL_PLAIN,
+                   "It also turns cluster.transparent on, unless you have chosen 'no' or a server "
+                   "lacks the patches. To keep it off, first run 'lockstepctl set "
+                   "cluster.transparent=no'.");
+    }
     ls_ctl_say(LS_CTL_WARN, "This cannot be undone: an older release can no longer join, also on "
                             "nodes that are stopped now.");
     if (!ls_ctl_confirm(&code, "Raise the cluster format to %" PRId64 "?", format)) {

@@ -43,8 +43,8 @@ const struct ls_ctl_option ls_setup_option_table[] = {
      "MyISAM and Aria tables to InnoDB, and give sequences `INCREMENT BY 0`.",
      .flag = &O.fix_schema},
     {"transparent", NULL,
-     "For `init`: turn `cluster.transparent` on, so that applications run as on a single server. A "
-     "node that joins follows its cluster.",
+     "For `init`: fail if `cluster.transparent` cannot be on, and turn it on also over restored "
+     "data that had it off. A node that joins follows its cluster.",
      .flag = &O.transparent},
     {"separate", NULL,
      "For `init`: create the cluster although another one dials this machine, as it does with a "

@@ -1,7 +1,9 @@
 /* Asks the cluster for a newer format, and waits for it. */
 #include "plugin/provider/admin/raise_format.h"
 
+#include "plugin/provider/admin/plan.h"
 #include "plugin/provider/node/node.h"
+#include "plugin/provider/transparent/facts.h"
 
 #include "wsrep/os/clock.h"
 
@@ -34,20 +36,12 @@ static enum ls_rc check_members(struct ls_engine *e, unsigned format, struct ls_
 }
 
 /* A request is lost with its leader, so it is repeated. */
-enum ls_rc ls_raise_format(struct ls_provider *p, struct ls_engine *e, const char *value,
-                           struct ls_error *err)
+static enum ls_rc request(struct ls_provider *p, struct ls_engine *e, unsigned format,
+                          struct ls_error *err)
 {
-    int64_t deadline_us = ls_clock_us() + PATIENCE_US;
-    int64_t given = 0;
+    const int64_t deadline_us = ls_clock_us() + PATIENCE_US;
     enum ls_rc rc = LS_OK;
 
-    (void)ls_option_parse_int(value, &given); /* the option's range was checked */
-    unsigned format = (unsigned)given, before = ls_node_format(p);
-    if (format < before) {
-        return ls_error_set(err, LS_E_INVAL,
-                            "The cluster format is %u, and cannot be lowered to %u", before,
-                            format);
-    }
     while (rc == LS_OK && ls_node_format(p) < format) {
         if (ls_clock_us() > deadline_us) {
             return ls_error_set(err, LS_E_TIMEOUT,
@@ -64,4 +58,26 @@ enum ls_rc ls_raise_format(struct ls_provider *p, struct ls_engine *e, const cha
         }
     }
     return rc;
+}
+
+enum ls_rc ls_raise_format(struct ls_provider *p, struct ls_engine *e, const char *value,
+                           struct ls_error *err)
+{
+    int64_t given = 0;
+    bool turns_on = false;
+
+    (void)ls_option_parse_int(value, &given); /* the option's range was checked */
+    unsigned format = (unsigned)given, before = ls_node_format(p);
+    if (format < before) {
+        return ls_error_set(err, LS_E_INVAL,
+                            "The cluster format is %u, and cannot be lowered to %u", before,
+                            format);
+    }
+    enum ls_rc rc = LS_OK;
+    if (before < LS_FORMAT_SWITCH_DEFAULT && format >= LS_FORMAT_SWITCH_DEFAULT) {
+        rc = check_members(e, format, err);
+        rc = rc != LS_OK ? rc : ls_cluster_takes_default(p, e, &turns_on, err);
+    }
+    rc = rc != LS_OK ? rc : request(p, e, format, err);
+    return rc == LS_OK && turns_on ? ls_cluster_take_default(p, e, err) : rc;
 }

@@ -5,6 +5,7 @@
 #include "plugin/provider/mariadb/abilities.h"
 #include "plugin/provider/mariadb/server/abi/server.h"
 #include "plugin/provider/node/node.h"
+#include "plugin/provider/transparent/facts.h"
 
 #include "wsrep/base/alloc.h"
 #include "wsrep/base/text.h"
@@ -24,8 +25,9 @@ void ls_node_abilities_report(const struct ls_provider *p, struct ls_report *out
 {
     out->patches = (uint8_t)p->compat.patches;
     if (atomic_load(&p->state.storage_up)) {
-        out->abilities = ls_abilities_of_server();
-        out->hooks = p->compat.lacks_transparent ? LS_HOOKS_LACKING : LS_HOOKS_COMPLETE;
+        out->abilities =
+            ls_abilities_of_server() | (ls_node_transparent_is_declined() ? LS_DECLINES_SWITCH : 0);
+        out->hooks = ls_node_transparent_hooks(p);
     }
 }
 

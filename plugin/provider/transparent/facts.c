@@ -1,11 +1,20 @@
 /* See facts.h. */
 #include "plugin/provider/transparent/facts.h"
 
-#include "plugin/provider/mariadb/server/transparent/transparent.h"
+#include "plugin/provider/mariadb/server/abi/symbols.h"
 #include "plugin/provider/node/node.h"
 
 #include "sst/state/recovery_marks.h"
 #include "wsrep/base/logger.h"
+
+#include <stdatomic.h>
+
+static atomic_bool is_declined;
+
+bool ls_node_transparent_is_possible(void)
+{
+    return ls_symbols_cover(LS_FOR_TRANSPARENT);
+}
 
 bool ls_node_transparent_seed(struct ls_provider *p)
 {
@@ -20,9 +29,33 @@ bool ls_node_transparent_seed(struct ls_provider *p)
                 err.text);
     }
     ls_mutex_lock(&p->lock);
-    const bool on = rc == LS_OK ? last.seqno > 0 : p->settings.transparent;
+    const bool is_given = p->settings.transparent_given, asked = p->settings.transparent;
+    const unsigned format = p->settings.format;
     ls_mutex_unlock(&p->lock);
-    return on;
+
+    atomic_store(&is_declined, (is_given && !asked) || (rc == LS_OK && last.seqno == 0));
+    if (rc == LS_OK) {
+        return last.seqno > 0;
+    }
+    return is_given ? asked
+                    : format >= LS_FORMAT_SWITCH_DEFAULT && ls_node_transparent_is_possible();
+}
+
+enum ls_rc ls_node_transparent_keep(struct ls_provider *p, int64_t since, struct ls_error *err)
+{
+    ls_mutex_lock(&p->lock);
+    const struct ls_gtid now = {p->cluster.group, since};
+    ls_mutex_unlock(&p->lock);
+
+    if (since == 0) {
+        atomic_store(&is_declined, true);
+    }
+    return ls_recovery_mark_set(ls_saved_state_dir(p->data.saved), LS_MARK_TRANSPARENT, &now, err);
+}
+
+bool ls_node_transparent_is_declined(void)
+{
+    return atomic_load(&is_declined);
 }
 
 enum ls_report_hooks ls_node_transparent_hooks(const struct ls_provider *p)

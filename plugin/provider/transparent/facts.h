@@ -3,12 +3,24 @@
 #define LS_PROVIDER_TRANSPARENT_FACTS_H
 
 #include "gcomm/wire/report.h"
+#include "wsrep/base/error.h"
+
+/* The first cluster format at which the switch is on unless the operator has chosen otherwise. */
+#define LS_FORMAT_SWITCH_DEFAULT 10
 
 struct ls_provider;
 
+/* Whether this server may be patched for the switch, and has the symbols. That is known from the
+ * start, unlike ls_node_transparent_hooks(). */
+bool ls_node_transparent_is_possible(void);
+
 /* Returns the value for a bootstrap without a log: the last one that this data directory has seen,
- * or else that of the option. */
+ * or else that of the option, or else the default. Call it before the node connects. */
 bool ls_node_transparent_seed(struct ls_provider *p);
+/* Saves the value in the data directory. since: as in the plan. */
+enum ls_rc ls_node_transparent_keep(struct ls_provider *p, int64_t since, struct ls_error *err);
+/* Whether this node knows that the operator has chosen `no`: by its option, or by a saved value. */
+bool ls_node_transparent_is_declined(void);
 
 /* Returns whether this server has all hooks that the switch needs. That is unknown until the
  * storage engines are up. It takes no lock. */

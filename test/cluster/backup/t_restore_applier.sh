@@ -4,6 +4,7 @@
 . "$(dirname "$0")/ctl.sh"
 . "$(dirname "$0")/backup.sh"
 need ss
+without_switch
 test_begin
 must cluster_start 1
 must sql 1 "CREATE DATABASE t; USE t; CREATE TABLE a (id INT PRIMARY KEY, n INT); CREATE TABLE streamed LIKE a; CREATE TABLE ticks (id SERIAL);

@@ -2,6 +2,7 @@
 . "$(dirname "$0")/lib.sh"
 . "$(dirname "$0")/ctl.sh"
 . "$(dirname "$0")/backup.sh"
+without_switch
 test_begin
 must cluster_start 1
 events() { sql "$1" "SELECT name, status FROM mysql.event WHERE db = 't' ORDER BY 1" | xargs; }

@@ -4,6 +4,7 @@
 . "$(dirname "$0")/lib.sh"
 . "$(dirname "$0")/binlog.sh"
 . "$(dirname "$0")/../../scripts/lib/session.sh"
+without_switch
 test_begin
 NODE_CNF=$BINLOG_CNF
 must with_plugin

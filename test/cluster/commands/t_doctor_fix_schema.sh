@@ -3,6 +3,7 @@
 # shellcheck source=test/cluster/doctor.sh
 . "$(dirname "$0")/doctor.sh"
 for ingredient in log_key encryption; do profile_without $ingredient "the test sets it up by doctor's advice"; done
+without_switch
 test_begin
 must with_plugin
 must cp /usr/lib/mysql/plugin/file_key_management.so "$LS_WORK/plugins/"

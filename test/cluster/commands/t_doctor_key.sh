@@ -2,6 +2,7 @@
 # The statements that doctor gives for a table without a key number its rows alike, although each node has them in another order.
 # shellcheck source=test/cluster/doctor.sh
 . "$(dirname "$0")/doctor.sh"
+without_switch
 test_begin
 export TZ=CET-1CEST,M3.5.0,M10.5.0/3
 must cluster_start 2

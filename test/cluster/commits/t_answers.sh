@@ -3,6 +3,7 @@
 # and a replayed commit does not answer for the rest of its statement. COST=yes prints how often ordinary writes get error 1213.
 # shellcheck source=test/cluster/transparent.sh
 . "$(dirname "$0")/transparent.sh"
+without_switch
 test_begin
 must with_plugin
 must cluster_start 2

@@ -1,6 +1,7 @@
 # An autocommit write that is the first to open a sequence reaches the other node, although it does not write the sequence's row.
 # shellcheck shell=bash source=test/cluster/transparent.sh
 . "$(dirname "$0")/transparent.sh"
+without_switch
 test_begin
 must with_plugin
 must cluster_start 2
@@ -27,6 +28,6 @@ SET wsrep_trx_fragment_size = 1; INSERT INTO t VALUES (4, 5), (5, 5)
 SQL
     must sql 1 "USE h; TRUNCATE t; TRUNCATE p; TRUNCATE g"
 }
-first_uses "by default"
+first_uses "without cluster.transparent"
 must transparent_set yes 1 2
 first_uses "with cluster.transparent"

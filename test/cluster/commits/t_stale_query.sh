@@ -2,6 +2,7 @@
 # The write-set's freed memory appears neither in the process list nor in the binary log.
 # shellcheck shell=bash source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
+without_switch
 test_begin
 NODE_CNF=$'log-bin=bin\nlog-slave-updates\nwsrep-slave-threads=1'
 must cluster_start 2

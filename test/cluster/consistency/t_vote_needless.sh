@@ -2,6 +2,7 @@
 # No node is voted out for a statement that changes no replicated data, for a warning, or for the error of an event's body.
 # shellcheck source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
+without_switch
 test_begin
 must cluster_start 3
 must sql 1 "CREATE DATABASE t; CREATE TABLE t.k (id INT AUTO_INCREMENT PRIMARY KEY); INSERT INTO t.k VALUES (1)"

@@ -1,5 +1,6 @@
 # An event runs on one node after an SST, although all nodes have one server_id and a binary log.
 . "$(dirname "$0")/lib.sh"
+without_switch
 test_begin
 NODE_CNF="log-bin=bin
 log-slave-updates

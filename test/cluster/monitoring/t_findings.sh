@@ -3,6 +3,7 @@
 . "$(dirname "$0")/ctl.sh"
 . "$(dirname "$0")/scrub.sh"
 NODE_CNF=event-scheduler=ON
+without_switch
 test_begin
 must with_plugin
 must cluster_start 3

@@ -4,6 +4,7 @@
 . "$(dirname "$0")/lib.sh"
 # shellcheck source=test/cluster/ctl.sh
 . "$(dirname "$0")/ctl.sh"
+without_switch
 test_begin
 NODE_OPTIONS="evs.suspect_timeout=PT15S;"
 NODE_CNF=slave_run_triggers_for_rbr=ENFORCE

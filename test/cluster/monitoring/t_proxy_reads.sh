@@ -3,6 +3,7 @@
 # their monitors read, also while it is cut off. Neither program runs here. And GET_LOCK() is local to a node.
 # shellcheck source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
+without_switch
 test_begin
 NODE_OPTIONS="evs.suspect_timeout=PT15S;"
 must spaces_make 3

@@ -3,6 +3,7 @@
 # and its own commits are discarded only by name.
 FIRST=1 STANDBY=2 NODE_OPTIONS="evs.suspect_timeout=PT2S"
 . "$(dirname "$0")/site.sh"
+without_switch
 test_begin
 must spaces_make 2
 must sites_prepare

@@ -4,6 +4,7 @@
 . "$(dirname "$0")/streams.sh"
 THREADS=1 # so that one lock holds back all that a node applies
 NODE_CNF="thread-cache-size=0"
+without_switch
 test_begin
 must cluster_start 3
 must sql 1 "CREATE DATABASE t; CREATE TABLE t.gate (id SERIAL); CREATE TABLE t.k (id SERIAL, n INT);

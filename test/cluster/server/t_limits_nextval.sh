@@ -2,6 +2,7 @@
 # shellcheck shell=bash source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
 NODE_CNF=skip-core-file
+without_switch
 test_begin
 must cluster_start 1
 must sql 1 "CREATE DATABASE t; USE t; CREATE SEQUENCE ids INCREMENT BY 0; CREATE TABLE plain (id BIGINT DEFAULT NEXTVAL(ids) PRIMARY KEY);

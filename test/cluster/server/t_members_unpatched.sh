@@ -5,6 +5,7 @@
 # shellcheck source=test/cluster/lacking.sh
 . "$(dirname "$0")/lacking.sh"
 node_options "ddl.build_min_size=0"
+without_switch
 test_begin
 must with_plugin
 must cluster_prepare 3

@@ -2,6 +2,7 @@
 # shellcheck shell=bash source=test/cluster/streams.sh
 . "$(dirname "$0")/streams.sh"
 THREADS=1
+without_switch
 test_begin
 must cluster_prepare 2
 NODE_CNF="$NODE_CNF

@@ -3,6 +3,7 @@
 # shellcheck shell=bash source=test/cluster/streams.sh
 . "$(dirname "$0")/streams.sh"
 THREADS=1
+without_switch
 test_begin
 must with_plugin
 must cluster_start 2

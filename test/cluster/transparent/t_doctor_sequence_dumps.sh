@@ -5,6 +5,7 @@
 # shellcheck source=test/cluster/transparent.sh
 . "$(dirname "$0")/transparent.sh"
 profile_without schema "it has sequences"
+without_switch
 test_begin
 must with_plugin
 must cluster_start 2

@@ -3,6 +3,7 @@
 # shellcheck source=test/cluster/doctor.sh
 . "$(dirname "$0")/doctor.sh"
 profile_without schema "it has a sequence and an event"
+without_switch
 test_begin
 must with_plugin
 must cluster_start 2

@@ -4,6 +4,7 @@
 . "$(dirname "$0")/transparent.sh"
 # shellcheck source=test/cluster/backup.sh
 . "$(dirname "$0")/backup.sh"
+without_switch
 test_begin
 must with_plugin
 is() { for i in "${@:2}"; do [ "$(status "$i" lockstep_other_engines)" = "$1" ] || return 1; done; }

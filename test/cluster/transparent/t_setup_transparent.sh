@@ -1,5 +1,5 @@
 # shellcheck shell=bash disable=SC2016 # for eval
-# init --transparent turns cluster.transparent on, and a node that joins follows the cluster. So does init over a restore.
+# init turns cluster.transparent on, and a node that joins follows the cluster. So does init over a restore.
 # shellcheck source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
 . "$(dirname "$0")/ctl.sh"
@@ -11,7 +11,7 @@ must hosts_make 3
 must server_up 1
 must query 1 "CREATE DATABASE shop; CREATE TABLE shop.item (id INT AUTO_INCREMENT PRIMARY KEY); CREATE SEQUENCE shop.s"
 
-must runs 0 1 init production --transparent
+must runs 0 1 init production
 expect "init asks for no change of a sequence" eval '! grep "INCREMENT BY" "$LS_WORK/ctl.out"'
 expect_same "and turns it on" ON "$(status_of 1 lockstep_transparent)"
 line=$(invitation 1)

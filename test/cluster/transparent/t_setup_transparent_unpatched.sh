@@ -11,6 +11,7 @@ must on 1 sh -c "printf '[mysqld]\nwsrep_provider_options=\"server.patches=no\"\
 must server_up 1
 must query 1 "CREATE DATABASE shop; USE shop; CREATE SEQUENCE s; CREATE TABLE item (id INT PRIMARY KEY DEFAULT NEXTVAL(s))"
 
+expect "without the option, init asks for a change of the sequence" unchanged 0 1 "INCREMENT BY 0" init production --dry-run
 expect "init fails" runs 3 1 init production --transparent
 expect "and names the cause" ctl_said "cluster.transparent stays off: .* server.patches=no"
 expect_same "the switch is off" OFF "$(status_of 1 lockstep_transparent)"

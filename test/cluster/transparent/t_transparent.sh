@@ -3,6 +3,7 @@
 # the option file decides only for a new cluster.
 # shellcheck source=test/cluster/transparent.sh
 . "$(dirname "$0")/transparent.sh"
+without_switch
 test_begin
 must with_plugin
 must cluster_start 3
@@ -10,9 +11,8 @@ steps() { for i in "$@"; do sql "$i" "SELECT @@auto_increment_increment"; done |
 is_on() { wait_until 30 transparent_is ON "$@" && [ "$(steps "$@" | tr -d '1 ')" = "" ]; }
 configure() { sed -i -E "/^wsrep-provider-options/{s/;cluster.transparent=[a-z]*//; s/;?\"\$/;cluster.transparent=$2\"/}" "$(node_dir "$1")/my.cnf"; }
 
-expect "it is off by default" transparent_is OFF 1 2 3
+expect "the option turns it off" transparent_is OFF 1 2 3
 expect_same "and ids step by 3" "3 3 3" "$(steps 1 2 3)"
-expect "and it leaves no file" test ! -e "$(node_dir 1)/data/lockstep-transparent.dat"
 expect "another word than yes or no is refused" ctl_exits 3 2 set cluster.transparent=maybe
 expect "  with the reason" ctl_said "cluster.transparent: 'maybe' is invalid, expected yes or no"
 

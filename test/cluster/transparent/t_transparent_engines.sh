@@ -2,6 +2,7 @@
 # With cluster.transparent, a new MyISAM, Aria or MEMORY table becomes InnoDB with a warning, alike on all nodes.
 # shellcheck source=test/cluster/transparent.sh
 . "$(dirname "$0")/transparent.sh"
+without_switch
 test_begin
 must with_plugin
 must cluster_start 2

@@ -2,6 +2,7 @@
 # With cluster.transparent, an event runs on the writer wherever it was created or altered, and all nodes show its status.
 # shellcheck source=test/cluster/events.sh
 . "$(dirname "$0")/events.sh"
+without_switch
 test_begin
 must with_plugin
 must cluster_start 3

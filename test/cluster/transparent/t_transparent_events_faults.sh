@@ -3,6 +3,7 @@
 # across the switch, a switchover, a crash, an SST, a frozen writer and a full restart. One that is due during a failover runs late.
 # shellcheck source=test/cluster/events.sh
 . "$(dirname "$0")/events.sh"
+without_switch
 test_begin
 must with_plugin
 must gcc -shared -fPIC -o "$LS_WORK/wrong_clock.so" "$LS_ROOT/test/cluster/wrong_clock.c"

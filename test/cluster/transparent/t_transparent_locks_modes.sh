@@ -6,6 +6,7 @@
 . "$(dirname "$0")/roles.sh"
 . "$(dirname "$0")/backup.sh"
 THREADS=1 # so that one lock holds back all that a node applies
+without_switch
 test_begin
 must replicas_start 2 3
 must sql 1 "CREATE DATABASE t; CREATE TABLE t.gate (id SERIAL); CREATE TABLE t.k (id INT PRIMARY KEY, n INT);

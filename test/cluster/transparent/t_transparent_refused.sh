@@ -3,6 +3,7 @@
 # joins later takes writes, and can be the writer.
 # shellcheck source=test/cluster/transparent.sh
 . "$(dirname "$0")/transparent.sh"
+without_switch
 test_begin
 must with_plugin
 must cluster_start 3

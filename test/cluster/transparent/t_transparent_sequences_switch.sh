@@ -5,6 +5,7 @@
 . "$(dirname "$0")/sequences.sh"
 # shellcheck source=test/cluster/doctor.sh
 . "$(dirname "$0")/doctor.sh"
+without_switch
 test_begin
 must with_plugin
 must cluster_start 3

@@ -42,6 +42,8 @@ must arbitrator_of "$built" 4
 must wait_until 60 arbitrator_counts 4 1
 expect "upgrade-format works under writes" eventually ctl_exits 0 1 upgrade-format --yes
 for i in 1 2 3; do expect "node$i has format 10" wait_until 10 has_format "$i" 10; done
+has_switch() { [ "$(status "$1" lockstep_transparent)" = ON ]; }
+[ "${PATCHES:-}" = no ] || for i in 1 2 3; do expect "and node$i has cluster.transparent" wait_until 30 has_switch "$i"; done
 must load_grows raising
 load_stop raising
 for i in 1 2 3; do expect "node$i has every acknowledged row" nothing_lost raising "$i" t.k; done

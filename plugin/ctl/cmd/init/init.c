@@ -95,8 +95,8 @@ static bool lacks_transparent(const struct ls_ctl_node *n)
     return ls_setup_options.transparent && !ls_ctl_status_is(n, "lockstep_transparent", "ON");
 }
 
-/* Turns the switch on by a request, which a server that lacks its patches refuses. A bootstrap
- * would take it from the option file unchecked. */
+/* For --transparent: asks for the switch where the bootstrap has left it off. A server that lacks
+ * its patches refuses. */
 static enum ls_rc make_transparent(struct ls_ctl_node *n, struct ls_error *err)
 {
     return ls_check_query(!lacks_transparent(n) ||
@@ -130,6 +130,14 @@ static enum ls_ctl_exit finish(struct ls_ctl_node *n, const struct ls_setup_memb
                            "%s. Then run 'lockstepctl set cluster.transparent=yes'. 'lockstepctl "
                            "doctor' says what the schema needs without it",
                            refusal.text);
+    }
+    if (!ls_setup_options.transparent && !ls_ctl_status_is(n, "lockstep_transparent", "ON")) {
+        ls_ctl_say(LS_CTL_PLAIN,
+                   "cluster.transparent is off, %s. 'lockstepctl doctor' says what the schema "
+                   "needs without it.",
+                   ls_ctl_status(n, "lockstep_server_omitted")[0] != '\0'
+                       ? "because this server runs without its patches"
+                       : "as the options, the restored data or this server require");
     }
     ls_setup_print_result(m, ls_setup_settings_path(), true);
     return LS_CTL_OK;

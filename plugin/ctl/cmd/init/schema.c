@@ -1,19 +1,37 @@
 /* See schema.h. */
 #include "plugin/ctl/cmd/init/schema.h"
 
+#include "plugin/ctl/cli/option_file.h"
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/cluster/check.h"
 #include "plugin/ctl/host/machine.h"
 #include "plugin/ctl/os/terminal.h"
 #include "plugin/ctl/schema/checks.h"
+#include "wsrep/base/options.h"
+
+static bool is_set_to_no(const char *name)
+{
+    LS_AUTO char *value = ls_ctl_provider_setting(name);
+    bool on = true;
+
+    return value != NULL && ls_option_parse_bool(value, &on) && !on;
+}
+
+/* Only the started server knows all that keeps the switch off. init then refers to doctor. */
+static bool expects_switch(void)
+{
+    return ls_setup_options.transparent ||
+           !(is_set_to_no("cluster.transparent") || is_set_to_no("server.patches"));
+}
 
 /* Under cluster.transparent, sequences and events need no change. */
 static json_t *examine(struct ls_ctl_node *n)
 {
     json_t *findings = ls_doctor_schema_findings(&(struct ls_ctl_cluster){.nodes = &n, .count = 1},
                                                  LS_CTL_LOCKSTEP);
+    const bool is_transparent = expects_switch();
 
-    for (size_t i = json_array_size(findings); ls_setup_options.transparent && i-- > 0;) {
+    for (size_t i = json_array_size(findings); is_transparent && i-- > 0;) {
         const json_t *f = json_array_get(findings, i);
 
         if (ls_ctl_json_is(f, "check", "sequences") || ls_ctl_json_is(f, "check", "events")) {

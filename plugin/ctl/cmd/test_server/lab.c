@@ -159,7 +159,7 @@ static void configure(struct ls_lab *l, int node, const char *settings, uint64_t
                    n->group_port, n->sst_port);
     ls_ctl_buf_add(&b,
                    "wsrep-provider-options=\"base_port=%u;gmcast.listen_addr=tcp://127.0.0.1:%u;"
-                   "cluster.managed=%s;"
+                   "cluster.managed=%s;cluster.transparent=no;"
                    "gcache.size=16M;evs.suspect_timeout=PT15S;writer.disabled_file=%s\"\n",
                    n->group_port, n->group_port,
                    strstr(settings, LS_LAB_FLUSH) != NULL ? "yes" : "no",
