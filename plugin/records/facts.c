@@ -19,7 +19,7 @@ enum ls_ddl_repeat ls_ddl_repeat_of(const struct ls_ddl_facts *f)
 
 bool ls_ddl_needs_holding(const struct ls_ddl_facts *f)
 {
-    if (f->may_become_unsafe || f->command == LS_COMMAND_ROWS ||
+    if (f->has_only_text || f->may_become_unsafe || f->command == LS_COMMAND_ROWS ||
         f->command == LS_COMMAND_RENAME_USER || f->command == LS_COMMAND_OTHER) {
         return true;
     }

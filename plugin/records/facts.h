@@ -24,6 +24,7 @@ enum ls_command {
 
 struct ls_ddl_facts {
     enum ls_command command;
+    bool has_only_text; /* the command is that of its text, as on a node without patches */
     bool under_lock_tables;
     bool may_use_sequence;
     bool may_become_unsafe;  /* it is examined again at its turn (origin/unsafe.h) */

@@ -72,7 +72,7 @@ static enum ls_ddl_next origin_turn(struct ls_ddl *d, const struct ls_ddl_event 
         d->for_client = d->executes = true;
         d->may_be_long = has(d, LS_WS_PROMPT) && ev->turn.repeat == LS_REPEAT_IF_UNCHANGED;
         d->may_build = has(d, LS_WS_HELD) && ev->turn.can_build;
-        d->ends_first = has(d, LS_WS_BUILT);
+        d->ends_first = has(d, LS_WS_BUILT) || (has(d, LS_WS_HELD) && ev->turn.ends_first);
         return LS_NEXT_EXECUTE;
     }
     d->stage = LS_STAGE_CONFIRMING;

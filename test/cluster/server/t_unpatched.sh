@@ -49,7 +49,7 @@ for statement in "INSERT INTO t.drawn VALUES (-1, 0)" "UPDATE t.drawn SET v = IF
 done
 expect "a new column is not refused for an empty table, nor is the advice" sql 1 "CREATE TABLE t.empty (i SERIAL); ALTER TABLE t.empty ADD d CHAR(40) DEFAULT UUID();
     ALTER TABLE t.texts ADD d CHAR(40); UPDATE t.texts SET d = UUID(); ALTER TABLE t.texts ALTER d SET DEFAULT UUID()"
-expect "the check does not wait for the session's own lock" sql 1 "LOCK TABLES t.texts WRITE; ALTER TABLE t.texts MODIFY u MEDIUMTEXT; UNLOCK TABLES"
+expect "nor can LOCK TABLES pass the check" grep -q "^ERROR 1180 .*UNLOCK TABLES first" <<<"$(sql 1 "LOCK TABLES t.texts WRITE; ALTER TABLE t.texts ADD e CHAR(40) DEFAULT UUID()" 2>&1)"
 expect "a dump cannot drop the accounts" grep -q "^ERROR 1180 .*mysql schema" <<<"$(sql 1 "DROP TABLE IF EXISTS mysql.roles_mapping" 2>&1)"
 
 is_writer() { [ "$(status "$1" lockstep_writer)" = ON ]; }

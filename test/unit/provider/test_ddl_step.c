@@ -124,6 +124,20 @@ static void test_a_word_is_repeated_until_the_log_decides(void **state)
     assert_int_equal(STEP(0, LS_DDL_END, .ending = refused).next, LS_NEXT_VOTE);
 }
 
+static void test_an_origin_that_ends_first_can_be_refused_late(void **state)
+{
+    const struct ls_ddl_ending refused = {
+        .error = 1227, .refused = true, .change = LS_CHANGE_NOTHING};
+
+    (void)state;
+    deliver(FORMAT5, true);
+    STEP(0, LS_DDL_ORIGIN_TURN, .turn = {.ends_first = true});
+    assert_int_equal(SAYS(LS_DDL_RUNNING_US), LS_WORD_CONFIRM);
+    after(LS_WORD_CONFIRM);
+    assert_int_equal(SAYS(50000000), LS_WORD_CONFIRM);
+    assert_int_equal(STEP(99000000, LS_DDL_END, .ending = refused).says, LS_WORD_SKIP);
+}
+
 static void test_how_long_an_applier_waits(void **state)
 {
     static const struct {
@@ -250,6 +264,7 @@ int main(void)
         cmocka_unit_test(test_an_origin_withdraws_what_it_cannot_begin),
         cmocka_unit_test(test_an_origin_waits_longer_at_each_attempt),
         cmocka_unit_test(test_a_word_is_repeated_until_the_log_decides),
+        cmocka_unit_test(test_an_origin_that_ends_first_can_be_refused_late),
         cmocka_unit_test(test_how_long_an_applier_waits),
         cmocka_unit_test(test_an_origin_that_is_cut_off_learns_later),
         cmocka_unit_test(test_a_long_statement_is_answered_after_finish),

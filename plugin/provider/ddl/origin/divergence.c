@@ -91,6 +91,8 @@ static enum ls_unsafety explain_order(const struct ls_table_facts *t,
             ? ", and Lockstep sorts no system-versioned table. Make existing columns its key first"
         : ls_statement_session_follows_primary()
             ? ". Skip the statement here, and copy the table from the asynchronous primary"
+        : !ls_session_shows_command()
+            ? ", which a node without patches cannot sort. Copy the rows into a new table"
             : ", as it was written meanwhile. Repeat the "
               "statement, or make the change with `lockstepctl alter`";
 
@@ -168,28 +170,6 @@ static enum ls_unsafety examine_alter(const struct ls_sql_text *text, const stru
     return result;
 }
 
-/* Looks only for a default that differs between nodes, where the statement can be neither completed
- * nor held. It waits for no lock, which may be this session's own. */
-static enum ls_unsafety examine_defaults(const struct ls_sql_text *text,
-                                         const struct ls_table_name *n,
-                                         struct ls_unsafe_finding *out)
-{
-    struct ls_table_facts t = {0};
-    struct ls_needs needs = {0};
-    bool has_rows = false;
-
-    if (ls_existing_rows_may_need(text, true) && ls_table_facts_read(n, LS_HURRIED, &t) == 0) {
-        needs = ls_existing_rows_needs(text, &t, true);
-    }
-    const bool differs = (needs.source != NULL || needs.seeds) &&
-                         (ls_table_facts_has_rows(&t, "", LS_HURRIED, &has_rows) != 0 || has_rows);
-    if (differs) {
-        explain_values(n, &needs, out->reason);
-    }
-    free(t.columns);
-    return differs ? LS_UNSAFE : LS_SAFE;
-}
-
 /* Judges the text that the other nodes will get. */
 static bool needs_session(const struct ls_sql_text *text)
 {
@@ -255,11 +235,6 @@ static enum ls_unsafety examine(const struct ls_sql_text *text, const wsrep_key_
 {
     char *reason = out->reason;
     const enum ls_command command = ls_session_command();
-    const struct ls_statement st = ls_statement_parse(text);
-    const bool has_only_text = command == LS_COMMAND_UNKNOWN; /* as without patches */
-    const bool may_drop_tables =
-        command == LS_COMMAND_PLAIN ||
-        (has_only_text && (st.target == LS_ON_TABLE || st.target == LS_ON_DATABASE));
     const char *misreading = find_misreading(text->sql_mode);
     struct ls_table_name table;
     char file[NAME_MAX + 1];
@@ -275,7 +250,7 @@ static enum ls_unsafety examine(const struct ls_sql_text *text, const wsrep_key_
                  "value. Give all columns a value, without a list of columns; or use InnoDB");
         return LS_UNSAFE;
     }
-    if (may_drop_tables && drops_system_tables(text, keys, count)) {
+    if (command == LS_COMMAND_PLAIN && drops_system_tables(text, keys, count)) {
         snprintf(reason, LS_UNSAFE_REASON_SIZE,
                  "The rows of the mysql schema are not replicated, so restoring it would leave the "
                  "other nodes without accounts. Dump with --ignore-database=mysql, or restore this "
@@ -313,10 +288,6 @@ static enum ls_unsafety examine(const struct ls_sql_text *text, const wsrep_key_
     if (command == LS_COMMAND_ALTER_TABLE && count > 0 &&
         ls_refuse_name_of(ls_divergence_table_key(keys, count), &table)) {
         return examine_alter(text, &table, patience, out);
-    }
-    if (has_only_text && st.verb == LS_VERB_ALTER && st.target == LS_ON_TABLE && count > 0 &&
-        ls_refuse_name_of(ls_divergence_table_key(keys, count), &table)) {
-        return examine_defaults(text, &table, out);
     }
     return LS_SAFE;
 }

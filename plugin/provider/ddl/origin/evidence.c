@@ -8,8 +8,10 @@
 #include "plugin/provider/mariadb/server/checks/accounts.h"
 #include "plugin/provider/mariadb/server/checks/refuse.h"
 #include "plugin/provider/mariadb/server/checks/temporary.h"
+#include "plugin/provider/mariadb/server/session/public_session.h"
 #include "plugin/provider/mariadb/server/session/session.h"
 #include "plugin/provider/node/node.h"
+#include "plugin/server/constants.h"
 
 #include "wsrep/base/alloc.h"
 
@@ -32,6 +34,7 @@ void ls_evidence_before(struct ls_provider *p, const wsrep_key_t *keys, size_t c
 
     *t = (struct ls_local_toi){.facts = {.command = command,
                                          .under_lock_tables = ls_server_holds_table_locks(),
+                                         .has_only_text = ls_public_session() != NULL,
                                          .may_become_unsafe = may_become_unsafe},
                                .statement = ls_session_statement(),
                                .follows_error = ls_session_error() != 0};
@@ -117,6 +120,7 @@ struct ls_ddl_ending ls_evidence_after(struct ls_provider *p, const struct ls_lo
     }
     e.refused = refusal == LS_REFUSAL_SESSION ||
                 (held && (refusal == LS_REFUSAL_METHOD ||
+                          (t->facts.has_only_text && e.error == LS_ER_STATEMENT_TIMEOUT) ||
                           (e.error != 0 && has_failed_locally(p, t, e.error))));
     if (ls_refusal_is_of_function_body(e.error) && ls_accounts_may_have_changed()) {
         e.refused = false; /* OR REPLACE has dropped the old function, and does so on all nodes */

@@ -15,6 +15,7 @@
 #include "plugin/provider/ddl/origin/evidence.h"
 #include "plugin/provider/ddl/origin/table_fence.h"
 #include "plugin/provider/ddl/origin/unable.h"
+#include "plugin/provider/ddl/origin/unknown_session.h"
 #include "plugin/provider/ddl/origin/unsafe.h"
 #include "plugin/provider/ddl/report.h"
 #include "plugin/provider/ddl/session_settings.h"
@@ -26,6 +27,7 @@
 #include "plugin/provider/mariadb/server/checks/refuse.h"
 #include "plugin/provider/mariadb/server/locks/backup_lock.h"
 #include "plugin/provider/mariadb/server/locks/lock_holders.h"
+#include "plugin/provider/mariadb/server/session/public_session.h"
 #include "plugin/provider/mariadb/server/session/statement_session.h"
 #include "plugin/provider/node/backup_hold.h"
 #include "plugin/provider/node/binlog.h"
@@ -320,7 +322,9 @@ static void count_withdrawal(void)
 static wsrep_status_t enter(struct ls_provider *p, struct ls_trx *toi, const struct request *r,
                             int64_t sent_us, wsrep_trx_meta_t *meta)
 {
-    struct ls_ddl_turn turn = {.repeat = ls_ddl_repeat_of(&local.facts), .sent_us = sent_us};
+    struct ls_ddl_turn turn = {.repeat = ls_ddl_repeat_of(&local.facts),
+                               .sent_us = sent_us,
+                               .ends_first = ls_unknown_session_may_fail_late()};
 
     ordered_count++;
     if (withdrawals > 0) {
@@ -423,6 +427,7 @@ static wsrep_status_t order(struct ls_provider *p, const struct request *r, wsre
 static void forget_local(struct ls_provider *p)
 {
     ls_unsafe_end(p);
+    ls_public_session_end();
     free(local.note);
     free(local.shared_text);
     local = (struct ls_local_toi){0};
@@ -463,6 +468,12 @@ static bool examine(struct ls_provider *p, const struct request *r)
 {
     bool again = false;
 
+    if (!ls_session_shows_command()) {
+        ls_public_session_begin(r->keys, r->key_count, events_of(r));
+    }
+    if (ls_unknown_session_refuses(r->keys, r->key_count, events_of(r))) {
+        return false;
+    }
     if (r->action_count > 0 && ls_unsafe_refuses(p, r->keys, r->key_count, r->action, &again)) {
         return false;
     }

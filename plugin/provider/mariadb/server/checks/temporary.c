@@ -4,6 +4,7 @@
 #include "plugin/provider/mariadb/formats/rewrite.h"
 #include "plugin/provider/mariadb/server/abi/server.h"
 #include "plugin/provider/mariadb/server/abi/symbols.h"
+#include "plugin/provider/mariadb/server/session/public_session.h"
 #include "plugin/provider/mariadb/server/session/session.h"
 #include "plugin/server/constants.h"
 #include "plugin/sql/statement.h"
@@ -36,6 +37,9 @@ static bool is_temporary(const wsrep_key_t *key)
     char names[NAMES_SIZE];
     const size_t size = names_of(key, names);
 
+    if (size > 0 && ls_symbols.find_temporary == NULL) {
+        return ls_public_session_is_temporary(names, names + strlen(names) + 1);
+    }
     return size > 0 &&
            ls_symbols.find_temporary(ls_server_connection(), names, (unsigned)size) != NULL;
 }
@@ -111,7 +115,7 @@ enum ls_temporary_use ls_temporary_use_of(const wsrep_key_t *keys, size_t count)
     const struct ls_server_text *text = ls_session_text();
     const enum ls_command command = ls_session_command();
 
-    if (text == NULL || ls_symbols.find_temporary == NULL || !has_temporary(keys, count)) {
+    if (text == NULL || !has_temporary(keys, count)) {
         return LS_TEMPORARY_NONE;
     }
     if (command == LS_COMMAND_RENAME_TABLE) {

@@ -9,6 +9,7 @@
 #include "plugin/provider/mariadb/server/abi/structs.h"
 #include "plugin/provider/mariadb/server/abi/symbols.h"
 #include "plugin/provider/mariadb/server/durability/redo_sql.h"
+#include "plugin/provider/mariadb/server/session/public_session.h"
 #include "plugin/provider/mariadb/server/sql/own_session.h"
 #include "plugin/server/constants.h"
 
@@ -437,9 +438,10 @@ static char *strict_mode(const struct ls_innodb *innodb)
 bool ls_innodb_get_strict(const struct ls_innodb *innodb, bool *on)
 {
     const char *value = strict_mode(innodb);
+    const char *text = ls_public_session_value("innodb_strict_mode");
 
-    *on = value != NULL && *value != 0;
-    return value != NULL;
+    *on = value != NULL ? *value != 0 : text != NULL && strcmp(text, "ON") == 0;
+    return value != NULL || text != NULL;
 }
 
 bool ls_innodb_set_strict(const struct ls_innodb *innodb, bool on)

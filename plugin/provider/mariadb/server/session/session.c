@@ -5,6 +5,7 @@
 #include "plugin/provider/mariadb/server/abi/mirror_facts.h"
 #include "plugin/provider/mariadb/server/abi/server.h"
 #include "plugin/provider/mariadb/server/abi/symbols.h"
+#include "plugin/provider/mariadb/server/session/public_session.h"
 #include "plugin/server/constants.h"
 #include "plugin/sql/statement.h"
 
@@ -164,13 +165,18 @@ void ls_session_find(void)
     }
 }
 
+bool ls_session_shows_command(void)
+{
+    return ls_symbols.counters != NULL && ls_symbols.command_kind != NULL &&
+           ls_symbols.status != NULL;
+}
+
 enum ls_command ls_session_command(void)
 {
     void *connection = ls_server_connection();
 
-    if (connection == NULL || ls_symbols.counters == NULL || ls_symbols.command_kind == NULL ||
-        ls_symbols.status == NULL) {
-        return LS_COMMAND_UNKNOWN;
+    if (connection == NULL || !ls_session_shows_command()) {
+        return ls_public_session() != NULL ? ls_public_session()->command : LS_COMMAND_UNKNOWN;
     }
     uintptr_t number = (uintptr_t)ls_symbols.command_kind(connection);
     for (size_t i = 0; i < COMMAND_COUNT; i++) {
@@ -188,6 +194,9 @@ bool ls_session_creates_table(void)
 
 bool ls_session_creates_sequence(void)
 {
+    if (ls_public_session() != NULL) {
+        return ls_public_session()->creates_sequence;
+    }
     return ls_session_command() == LS_COMMAND_OTHER &&
            (uintptr_t)ls_symbols.command_kind(ls_server_connection()) == create_sequence_number;
 }
@@ -240,7 +249,7 @@ bool ls_session_may_block_commits(void)
 
 static bool is_command(const char *name)
 {
-    return ls_session_command() != LS_COMMAND_UNKNOWN &&
+    return ls_session_shows_command() && ls_server_connection() != NULL &&
            (uintptr_t)ls_symbols.command_kind(ls_server_connection()) == number_of(name);
 }
 
@@ -264,7 +273,7 @@ bool ls_session_logs_only_rows(void)
     static const char *const names[] = {"insert_select", "replace_select", "load", "delete_multi"};
     bool found = false;
 
-    if (ls_session_command() == LS_COMMAND_ROWS) {
+    if (ls_session_shows_command() && ls_session_command() == LS_COMMAND_ROWS) {
         const uintptr_t number = (uintptr_t)ls_symbols.command_kind(ls_server_connection());
         for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++) {
             found = found || number == number_of(names[i]);
@@ -285,6 +294,9 @@ const struct ls_server_text *ls_session_text(void)
     void *connection = ls_symbols.query != NULL ? ls_server_connection() : NULL;
     const struct ls_server_text *text = connection != NULL ? ls_symbols.query(connection) : NULL;
 
+    if (text == NULL && ls_public_session() != NULL) {
+        text = &ls_public_session()->text;
+    }
     return text != NULL && text->str != NULL ? text : NULL;
 }
 
@@ -359,6 +371,13 @@ static const char *value_of(const void *variable, int scope)
     return ls_symbols.variable_value(variable, connection, scope, &no_base);
 }
 
+/* The session's value of a variable whose values are names. */
+static const char *text_of(const void *variable, const char *name)
+{
+    return variable != NULL ? value_of(variable, LS_SHOW_OPT_SESSION)
+                            : ls_public_session_value(name);
+}
+
 char *ls_session_replicates(void)
 {
     return (char *)value_of(wsrep_on, LS_SHOW_OPT_SESSION);
@@ -407,7 +426,7 @@ bool ls_session_has_usual_isolation(void)
 
 bool ls_session_limits_alter(void)
 {
-    const char *value = value_of(alter_algorithm, LS_SHOW_OPT_SESSION);
+    const char *value = text_of(alter_algorithm, "alter_algorithm");
 
     return value != NULL && strcmp(value, "DEFAULT") != 0;
 }
@@ -427,8 +446,8 @@ static bool has_global_time_zone(void)
 
 const char *ls_session_time_zone(void)
 {
-    const char *name =
-        value_of(time_zone, !has_global_time_zone() ? LS_SHOW_OPT_SESSION : LS_SHOW_OPT_GLOBAL);
+    const char *name = has_global_time_zone() ? value_of(time_zone, LS_SHOW_OPT_GLOBAL)
+                                              : text_of(time_zone, "time_zone");
 
     return name != NULL && strlen(name) <= UINT8_MAX ? name : NULL;
 }
@@ -437,12 +456,16 @@ const char *ls_session_time_zone(void)
 bool ls_session_microseconds(uint32_t *microseconds)
 {
     const char *value = value_of(timestamp, LS_SHOW_OPT_SESSION);
+    const char *text = ls_public_session_value("timestamp");
     double seconds;
 
-    if (value == NULL) {
+    if (value != NULL) {
+        memcpy(&seconds, value, sizeof(seconds));
+    } else if (text != NULL) {
+        seconds = strtod(text, NULL);
+    } else {
         return false;
     }
-    memcpy(&seconds, value, sizeof(seconds));
     *microseconds = (uint32_t)lround((seconds - floor(seconds)) * 1e6);
     return true;
 }
@@ -467,7 +490,8 @@ bool ls_session_is_in_transaction(void)
 
 bool ls_session_shares_time(void)
 {
-    const char *value = value_of(secure_timestamp, LS_SHOW_OPT_GLOBAL);
+    const char *value = secure_timestamp != NULL ? value_of(secure_timestamp, LS_SHOW_OPT_GLOBAL)
+                                                 : ls_public_session_value("secure_timestamp");
 
     return value == NULL || strcmp(value, "NO") == 0 || strcmp(value, "SUPER") == 0;
 }
@@ -486,7 +510,7 @@ bool ls_session_has_collations(void)
 
 const char *ls_session_collations(void)
 {
-    return value_of(collations, LS_SHOW_OPT_SESSION);
+    return text_of(collations, "character_set_collations");
 }
 
 /* As SQL. The numbers are small, and 4 or 8 bytes long depending on the server's series. */
@@ -546,22 +570,21 @@ bool ls_session_creates_in_vain(void)
 
 const char *ls_session_default_engine(void)
 {
-    const char *name = value_of(settings[0].variable, LS_SHOW_OPT_SESSION);
+    const char *name = text_of(settings[0].variable, "default_storage_engine");
 
     return name != NULL ? name : "";
 }
 
 bool ls_session_enforces_innodb(void)
 {
-    char engine[VALUE_SIZE];
+    const char *engine = text_of(settings[1].variable, "enforce_storage_engine");
 
-    return read_setting(&settings[1], LS_SHOW_OPT_SESSION, engine) &&
-           strcmp(engine, "'InnoDB'") == 0;
+    return engine != NULL && strcmp(engine, "InnoDB") == 0;
 }
 
 bool ls_session_takes_utf8_for_mb4(void)
 {
-    const char *value = value_of(old_mode, LS_SHOW_OPT_SESSION);
+    const char *value = text_of(old_mode, "old_mode");
 
     return value != NULL && strstr(value, "UTF8_IS_UTF8MB3") == NULL;
 }

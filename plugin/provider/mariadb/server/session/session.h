@@ -14,6 +14,9 @@ struct ls_server_text;
 /* Looks the variables up; at init, while no plugin is being installed. */
 void ls_session_find(void);
 
+/* Whether the server shows the command of any statement. Otherwise public_session.h finds that of a
+ * TOI statement. */
+bool ls_session_shows_command(void);
 /* As the server has parsed it, whatever its text looks like. */
 enum ls_command ls_session_command(void);
 /* Whether that is CREATE TABLE. False if it cannot be read from this server. */

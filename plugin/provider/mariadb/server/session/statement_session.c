@@ -3,6 +3,7 @@
 
 #include "plugin/provider/mariadb/server/abi/server.h"
 #include "plugin/provider/mariadb/server/abi/symbols.h"
+#include "plugin/provider/mariadb/server/session/public_session.h"
 #include "plugin/server/constants.h"
 #include "plugin/sql/clauses.h"
 #include "plugin/sql/rewrite.h"
@@ -98,8 +99,10 @@ bool ls_statement_session_is_temporary(const struct ls_table_name *n)
     char key[sizeof(*n)];
     const char *end = stpcpy(stpcpy(key, n->db) + 1, n->table) + 1;
 
-    return ls_symbols.find_temporary != NULL &&
-           ls_symbols.find_temporary(ls_server_connection(), key, (unsigned)(end - key)) != NULL;
+    if (ls_symbols.find_temporary == NULL) {
+        return ls_public_session_is_temporary(n->db, n->table);
+    }
+    return ls_symbols.find_temporary(ls_server_connection(), key, (unsigned)(end - key)) != NULL;
 }
 
 static void lower_case(char *name)
@@ -178,18 +181,28 @@ size_t ls_statement_session_encode_collations(const char *map,
     return out[0] > 0 ? (size_t)(w.pos - out) : 0;
 }
 
+const void *ls_statement_session_charset(void)
+{
+    void *connection = ls_symbols.client_charset != NULL ? ls_server_connection() : NULL;
+
+    if (connection != NULL) {
+        return ls_symbols.client_charset(connection);
+    }
+    return ls_public_session() != NULL ? ls_public_session()->charset : NULL;
+}
+
 char *ls_statement_session_from_utf8(const char *utf8, size_t *len)
 {
     const struct ls_symbols *s = &ls_symbols;
+    const void *client = ls_statement_session_charset();
     const size_t room = *len * CHARACTER_MAX;
     unsigned errors = 0;
 
-    if (s->convert == NULL || s->client_charset == NULL || s->utf8mb3 == NULL) {
+    if (s->convert == NULL || client == NULL || s->utf8mb3 == NULL) {
         return NULL;
     }
     char *copy = ls_alloc(room + 1);
-    *len = s->convert(copy, (unsigned)room, s->client_charset(ls_server_connection()), utf8,
-                      (unsigned)*len, s->utf8mb3, &errors);
+    *len = s->convert(copy, (unsigned)room, client, utf8, (unsigned)*len, s->utf8mb3, &errors);
     if (errors != 0) {
         free(copy);
         return NULL;

@@ -34,6 +34,8 @@ bool ls_statement_session_lacks_account(void);
 /* Returns what CURRENT_USER or CURRENT_ROLE stands for, quoted and for free(); or NULL. */
 char *ls_statement_session_account(bool role);
 
+/* Returns the character set of the client, or NULL if it is unknown. */
+const void *ls_statement_session_charset(void);
 /* Returns a copy for free() in the client's character set, or NULL if that lacks a character. */
 char *ls_statement_session_from_utf8(const char *utf8, size_t *len);
 /* Encodes "utf8mb4=utf8mb4_uca1400_ai_ci,..." as a query event has it: a count, then two numbers

@@ -3,6 +3,7 @@
 
 #include "plugin/provider/mariadb/server/abi/server.h"
 #include "plugin/provider/mariadb/server/abi/symbols.h"
+#include "plugin/provider/mariadb/server/session/statement_session.h"
 #include "plugin/provider/mariadb/server/sql/local_sql.h"
 #include "plugin/server/constants.h"
 
@@ -71,16 +72,15 @@ bool ls_nested_execute(const char *text, size_t len)
 static char *convert(const char *text, size_t len, bool to_utf8, size_t *copy_len)
 {
     const struct ls_symbols *s = &ls_symbols;
-    void *connection = ls_server_connection();
+    const void *client = ls_statement_session_charset();
     char *copy = ls_alloc_raw(len * CHARACTER_MAX + 1);
     unsigned errors = 0;
 
-    if (connection == NULL || s->convert == NULL || s->client_charset == NULL ||
-        s->utf8mb3 == NULL || len > UINT32_MAX / CHARACTER_MAX) {
+    if (client == NULL || s->convert == NULL || s->utf8mb3 == NULL ||
+        len > UINT32_MAX / CHARACTER_MAX) {
         memcpy(copy, text, len);
         *copy_len = len;
     } else {
-        const void *client = s->client_charset(connection);
         *copy_len = s->convert(copy, (unsigned)len * CHARACTER_MAX, to_utf8 ? s->utf8mb3 : client,
                                text, (unsigned)len, to_utf8 ? client : s->utf8mb3, &errors);
     }

@@ -87,29 +87,39 @@ static bool execute(const struct ls_own_session *s, const char *text)
     return done;
 }
 
-static unsigned query_once(struct ls_own_session *s, const char *text, ls_own_row_fn *fn, void *ctx)
+/* Frees the result. False: there is none. */
+static bool pass_rows(void *result, ls_own_row_fn *fn, void *ctx)
 {
     const struct ls_sql_service *sql = ls_symbols.sql;
     struct ls_own_row row;
+
+    if (result == NULL) {
+        return false;
+    }
+    row.count = sql->column_count(result);
+    while (fn != NULL && (row.values = sql->fetch_row(result)) != NULL) {
+        row.lengths = sql->fetch_lengths(result);
+        fn(ctx, &row);
+    }
+    sql->free_result(result);
+    return true;
+}
+
+static unsigned query_once(struct ls_own_session *s, const char *text, ls_own_row_fn *fn, void *ctx)
+{
+    const struct ls_sql_service *sql = ls_symbols.sql;
 
     (void)ls_server_forget_kill();
     bool failed = !execute(s, text);
     void *result = failed ? NULL : sql->store_result(s->client);
     unsigned error = sql->error_number(s->client);
+    const bool has_rows = pass_rows(result, fn, ctx);
 
-    if (result != NULL) {
-        row.count = sql->column_count(result);
-        while (fn != NULL && (row.values = sql->fetch_row(result)) != NULL) {
-            row.lengths = sql->fetch_lengths(result);
-            fn(ctx, &row);
-        }
-        sql->free_result(result);
-    }
     /* A killed query on information_schema can end early, and without an error. */
     if (ls_server_is_killed()) {
         return LS_ER_QUERY_INTERRUPTED;
     }
-    return error != 0 ? error : failed || (result == NULL && fn != NULL) ? LS_ER_UNKNOWN_ERROR : 0;
+    return error != 0 ? error : failed || (!has_rows && fn != NULL) ? LS_ER_UNKNOWN_ERROR : 0;
 }
 
 static bool has_missed_file(const struct ls_own_session *s, unsigned error)
@@ -141,6 +151,23 @@ static unsigned query_here(void *client, const char *text)
         return 0;
     }
     return sql->error_number(client) != 0 ? sql->error_number(client) : LS_ER_UNKNOWN_ERROR;
+}
+
+unsigned ls_own_session_query_here(const char *text, ls_own_row_fn *fn, void *ctx)
+{
+    const struct ls_sql_service *sql = ls_symbols.sql;
+    void *client = sql->init(NULL);
+
+    if (client == NULL) {
+        return LS_ER_UNKNOWN_ERROR;
+    }
+    const unsigned error =
+        sql->connect_local(client) != NULL ? query_here(client, text) : LS_ER_UNKNOWN_ERROR;
+    if (error == 0) {
+        (void)pass_rows(sql->store_result(client), fn, ctx);
+    }
+    sql->close(client);
+    return error;
 }
 
 /* The service has its own sql_log_bin, which is off. */

@@ -1,0 +1,83 @@
+/* See unknown_session.h. */
+#include "plugin/provider/ddl/origin/unknown_session.h"
+
+#include "plugin/provider/mariadb/formats/rewrite.h"
+#include "plugin/provider/mariadb/server/abi/server.h"
+#include "plugin/provider/mariadb/server/checks/refuse.h"
+#include "plugin/provider/mariadb/server/schema/frm_file.h"
+#include "plugin/provider/mariadb/server/session/public_session.h"
+#include "plugin/provider/mariadb/server/sql/own_session.h"
+#include "plugin/sql/command.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+
+#define TEXT_SIZE 512
+#define REFUSED "Refused, and no node has changed. Without patches (server.patches), this node "
+
+static bool writes_other_engine(const wsrep_key_t *keys, size_t count)
+{
+    struct ls_table_name n;
+    struct ls_frm frm;
+
+    return count == 0 || !ls_refuse_name_of(&keys[0], &n) || !ls_frm_read(n.db, n.table, 0, &frm) ||
+           (frm.traits & LS_TRAIT_INNODB) == 0;
+}
+
+static const char *find_reason(const struct ls_public_session *s, const struct ls_rewrite_query *q,
+                               const wsrep_key_t *keys, size_t count)
+{
+    const struct ls_statement st = ls_statement_parse(&q->text);
+
+    if (s->command == LS_COMMAND_ROWS && writes_other_engine(keys, count)) {
+        return "cannot send the session of a write to MyISAM or Aria. Convert the table to InnoDB";
+    }
+    if (ls_command_names_own_account(&q->text)) {
+        return "cannot tell the other nodes who CURRENT_USER or CURRENT_ROLE is. Write its name";
+    }
+    if (ls_command_sets_own_password(&st) && q->session.user[0] == '\0') {
+        return "cannot tell the other nodes whose password that is. Use SET PASSWORD FOR";
+    }
+    if (ls_command_takes_settings(&st) && ls_server_holds_table_locks()) {
+        return "cannot read the settings of a session that holds LOCK TABLES. UNLOCK TABLES first";
+    }
+    if (ls_command_takes_settings(&st) && ls_own_session_known() && s->variable_count == 0 &&
+        s->error == 0) {
+        return "cannot read the session's settings here. Send the statement on its own";
+    }
+    return NULL;
+}
+
+bool ls_unknown_session_refuses(const wsrep_key_t *keys, size_t count, wsrep_buf_t events)
+{
+    const struct ls_public_session *s = ls_public_session();
+    struct ls_rewrite_query q;
+    char text[TEXT_SIZE];
+
+    if (s == NULL || !ls_rewrite_read(events.ptr, events.len, &q)) {
+        return false;
+    }
+    const char *reason = find_reason(s, &q, keys, count);
+    free(q.memory);
+    if (reason != NULL) {
+        snprintf(text, sizeof(text), REFUSED "%s", reason);
+    } else if (s->error != 0) {
+        snprintf(text, sizeof(text),
+                 REFUSED "reads the session's settings by SQL, which has failed with error %u. "
+                         "Repeat the statement in a new session",
+                 s->error);
+    } else {
+        return false;
+    }
+    return ls_server_fail_statement(text);
+}
+
+/* Only these two can take long, and the server checks their account before that work. */
+bool ls_unknown_session_may_fail_late(void)
+{
+    const struct ls_public_session *s = ls_public_session();
+
+    return s != NULL &&
+           (!s->was_queried || s->has_time_limit ||
+            (s->command != LS_COMMAND_ALTER_TABLE && s->command != LS_COMMAND_MAINTAIN));
+}

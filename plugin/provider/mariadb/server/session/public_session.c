@@ -1,0 +1,206 @@
+/* See public_session.h. */
+#include "plugin/provider/mariadb/server/session/public_session.h"
+
+#include "plugin/provider/mariadb/formats/rewrite.h"
+#include "plugin/provider/mariadb/server/abi/server.h"
+#include "plugin/provider/mariadb/server/abi/symbols.h"
+#include "plugin/provider/mariadb/server/session/client_text.h"
+#include "plugin/provider/mariadb/server/sql/own_session.h"
+#include "plugin/server/constants.h"
+#include "plugin/sql/command.h"
+#include "plugin/sql/rewrite.h"
+
+#include "wsrep/base/alloc.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define QUERY_SIZE (4 * LS_TABLE_NAME_SIZE + 256)
+
+/* The queries read alike in every sql_mode, and their results in every character set. */
+static const char identity[] = "SET STATEMENT wsrep_sync_wait = 0 FOR "
+                               "SELECT CAST(CONVERT(CONNECTION_ID() USING latin1) AS BINARY), "
+                               "CAST(CONVERT(@@max_statement_time USING latin1) AS BINARY) LIMIT 1";
+/* Not every series has each of these. */
+static const char variables[] =
+    "SET STATEMENT wsrep_sync_wait = 0, sql_big_selects = 1 FOR "
+    "SELECT CAST(LOWER(VARIABLE_NAME) AS BINARY), CAST(VARIABLE_VALUE AS BINARY) "
+    "FROM information_schema.SESSION_VARIABLES WHERE VARIABLE_NAME IN ("
+    "_latin1'ALTER_ALGORITHM', _latin1'CHARACTER_SET_COLLATIONS', _latin1'DEFAULT_STORAGE_ENGINE', "
+    "_latin1'ENFORCE_STORAGE_ENGINE', _latin1'INNODB_STRICT_MODE', _latin1'OLD_MODE', "
+    "_latin1'SECURE_TIMESTAMP', _latin1'TIMESTAMP', _latin1'TIME_ZONE') LIMIT 100";
+
+static _Thread_local struct ls_public_session session;
+static _Thread_local bool is_open;
+
+/* A nested statement closes the session's tables and releases its locks when it ends. The server
+ * has neither when it orders one of these. */
+static bool may_be_queried(const struct ls_statement *st)
+{
+    if (ls_symbols.sql == NULL || ls_server_holds_table_locks()) {
+        return false;
+    }
+    switch (st->target) {
+    case LS_ON_TABLE:
+    case LS_ON_INDEX:
+    case LS_ON_DATABASE:
+    case LS_ON_USER:
+    case LS_ON_ROLE:
+        return true;
+    case LS_ON_SEQUENCE:
+        return st->verb != LS_VERB_ALTER;
+    default:
+        return st->verb == LS_VERB_GRANT || st->verb == LS_VERB_REVOKE;
+    }
+}
+
+/* The SQL service makes a session of its own if this one has locked a table. */
+static void take_identity(void *ctx, const struct ls_own_row *row)
+{
+    if (row->count == 2 && row->values[0] != NULL && row->values[1] != NULL) {
+        session.was_queried = strtoul(row->values[0], NULL, 10) == ls_server_connection_id();
+        session.has_time_limit = strtod(row->values[1], NULL) > 0;
+    }
+}
+
+static void take_variable(void *ctx, const struct ls_own_row *row)
+{
+    if (row->count == 2 && row->values[0] != NULL) {
+        session.variables =
+            ls_resize(session.variables, (session.variable_count + 1) * sizeof(*session.variables));
+        session.variables[session.variable_count++] = (struct ls_public_variable){
+            ls_strdup(row->values[0]), ls_strdup(row->values[1] != NULL ? row->values[1] : "")};
+    }
+}
+
+/* Appends the name as an identifier in the character set of the client. */
+static char *quote(char *out, const char *name)
+{
+    char converted[LS_TABLE_NAME_SIZE];
+    unsigned errors = 0;
+
+    if (session.charset == NULL || ls_symbols.convert == NULL || ls_symbols.utf8mb3 == NULL) {
+        return ls_sql_quote(out, name, strlen(name));
+    }
+    const unsigned len = ls_symbols.convert(converted, sizeof(converted), session.charset, name,
+                                            (unsigned)strlen(name), ls_symbols.utf8mb3, &errors);
+    return ls_sql_quote(out, converted, len);
+}
+
+/* Any statement that shows a table would wait for the lock of an ordinary one. This one takes no
+ * lock, and fails either way: the server looks for the name before it checks the columns. */
+static bool is_temporary(const struct ls_table_name *n)
+{
+    char query[QUERY_SIZE];
+    char *at = stpcpy(query, "CREATE TEMPORARY TABLE ");
+
+    at = quote(stpcpy(quote(at, n->db), "."), n->table);
+    (void)stpcpy(at, " (a INT, a INT) ENGINE=InnoDB");
+    return ls_own_session_query_here(query, NULL, NULL) == LS_ER_TABLE_EXISTS_ERROR;
+}
+
+static void find_temporary(const wsrep_key_t *keys, size_t count)
+{
+    for (const wsrep_key_t *k = keys; k < keys + count; k++) {
+        struct ls_table_name n;
+
+        if (k->key_parts_num < 2 || k->key_parts[0].len == 0 || k->key_parts[1].len == 0) {
+            continue;
+        }
+        snprintf(n.db, sizeof(n.db), "%.*s", (int)k->key_parts[0].len,
+                 (const char *)k->key_parts[0].ptr);
+        snprintf(n.table, sizeof(n.table), "%.*s", (int)k->key_parts[1].len,
+                 (const char *)k->key_parts[1].ptr);
+        if (is_temporary(&n)) {
+            session.temporary =
+                ls_resize(session.temporary, (session.temporary_count + 1) * sizeof(n));
+            session.temporary[session.temporary_count++] = n;
+        }
+    }
+    /* A temporary table may have begun a transaction. And a replica's thread notes any error until
+     * its next statement. */
+    (void)ls_own_session_query_here(
+        ls_server_autocommit_is_off() ? "COMMIT AND NO CHAIN NO RELEASE" : "DO 0", NULL, NULL);
+}
+
+static void query(const struct ls_statement *st, const wsrep_key_t *keys, size_t count)
+{
+    session.error = ls_own_session_query_here(identity, take_identity, NULL);
+    if (session.error == LS_ER_STATEMENT_TIMEOUT) { /* it was due meanwhile */
+        session.error = ls_own_session_query_here(identity, take_identity, NULL);
+    }
+    if (!session.was_queried) {
+        return;
+    }
+    if (session.command == LS_COMMAND_RENAME_TABLE || session.command == LS_COMMAND_ALTER_TABLE ||
+        (st->verb == LS_VERB_DROP && st->target == LS_ON_SEQUENCE)) {
+        find_temporary(keys, count);
+    }
+    if (ls_command_takes_settings(st) || st->target == LS_ON_DATABASE) {
+        session.error = ls_own_session_query_here(variables, take_variable, NULL);
+    }
+}
+
+void ls_public_session_begin(const wsrep_key_t *keys, size_t count, wsrep_buf_t events)
+{
+    struct ls_rewrite_query q;
+
+    if (ls_server_connection() == NULL || !ls_rewrite_read(events.ptr, events.len, &q)) {
+        return;
+    }
+    const struct ls_statement st = ls_statement_parse(&q.text);
+    session = (struct ls_public_session){
+        .command = ls_command_of(&st),
+        .creates_sequence = st.verb == LS_VERB_CREATE && st.target == LS_ON_SEQUENCE,
+        .charset = ls_symbols.charset != NULL && q.session.client != 0
+                       ? ls_symbols.charset(q.session.client, 0)
+                       : NULL};
+    session.text.str = ls_client_text(&session.text.length);
+    if (may_be_queried(&st)) {
+        query(&st, keys, count);
+    }
+    is_open = true;
+    free(q.memory);
+}
+
+void ls_public_session_end(void)
+{
+    for (size_t i = 0; i < session.variable_count; i++) {
+        free(session.variables[i].name);
+        free(session.variables[i].value);
+    }
+    free(session.variables);
+    free(session.temporary);
+    free((void *)session.text.str);
+    session = (struct ls_public_session){0};
+    is_open = false;
+}
+
+const struct ls_public_session *ls_public_session(void)
+{
+    return is_open ? &session : NULL;
+}
+
+const char *ls_public_session_value(const char *name)
+{
+    for (size_t i = 0; i < session.variable_count; i++) {
+        const struct ls_public_variable *v = &session.variables[i];
+
+        if (strcmp(v->name, name) == 0) {
+            return v->value;
+        }
+    }
+    return NULL;
+}
+
+bool ls_public_session_is_temporary(const char *db, const char *table)
+{
+    for (size_t i = 0; i < session.temporary_count; i++) {
+        if (strcmp(session.temporary[i].db, db) == 0 &&
+            strcmp(session.temporary[i].table, table) == 0) {
+            return true;
+        }
+    }
+    return false;
+}

@@ -1,0 +1,77 @@
+/* See command.h. */
+#include "plugin/sql/command.h"
+
+#include "plugin/sql/statement.h"
+
+static enum ls_command of_definition(const struct ls_statement *st)
+{
+    if (st->target == LS_ON_INDEX) {
+        return LS_COMMAND_ALTER_TABLE;
+    }
+    if (st->target == LS_ON_TABLE) {
+        return st->verb == LS_VERB_CREATE  ? LS_COMMAND_CREATE_TABLE
+               : st->verb == LS_VERB_ALTER ? LS_COMMAND_ALTER_TABLE
+                                           : LS_COMMAND_PLAIN;
+    }
+    return st->target == LS_ON_DATABASE ? LS_COMMAND_PLAIN : LS_COMMAND_OTHER;
+}
+
+enum ls_command ls_command_of(const struct ls_statement *st)
+{
+    switch (st->verb) {
+    case LS_VERB_CREATE:
+    case LS_VERB_ALTER:
+    case LS_VERB_DROP:
+        return of_definition(st);
+    case LS_VERB_RENAME:
+        return st->target == LS_ON_USER ? LS_COMMAND_RENAME_USER : LS_COMMAND_RENAME_TABLE;
+    case LS_VERB_ANALYZE:
+    case LS_VERB_OPTIMIZE:
+    case LS_VERB_REPAIR:
+        return LS_COMMAND_MAINTAIN;
+    case LS_VERB_TRUNCATE:
+        return LS_COMMAND_TRUNCATE;
+    case LS_VERB_FLUSH:
+        return LS_COMMAND_PLAIN;
+    case LS_VERB_INSERT:
+    case LS_VERB_REPLACE:
+    case LS_VERB_UPDATE:
+    case LS_VERB_DELETE:
+    case LS_VERB_LOAD:
+        return LS_COMMAND_ROWS;
+    default:
+        return LS_COMMAND_OTHER;
+    }
+}
+
+static bool only_switches_keys(const struct ls_statement *st)
+{
+    struct ls_lexer s = st->body;
+
+    if (!ls_lexer_skip(&s, "DISABLE KEYS|ENABLE KEYS")) {
+        return false;
+    }
+    (void)ls_lexer_skip(&s, ";");
+    return s.size == 0;
+}
+
+bool ls_command_takes_settings(const struct ls_statement *st)
+{
+    const enum ls_command command = ls_command_of(st);
+
+    return command == LS_COMMAND_CREATE_TABLE ||
+           (command == LS_COMMAND_ALTER_TABLE && !only_switches_keys(st)) ||
+           (st->verb == LS_VERB_CREATE && st->target == LS_ON_SEQUENCE);
+}
+
+bool ls_command_names_own_account(const struct ls_sql_text *text)
+{
+    struct ls_lexer s = ls_lexer_begin(text);
+
+    return ls_sql_is_on_accounts(text) && ls_lexer_seek(&s, "CURRENT_USER|CURRENT_ROLE");
+}
+
+bool ls_command_sets_own_password(const struct ls_statement *st)
+{
+    return ls_lexer_is(&st->at_verb, "SET PASSWORD =|SET PASSWORD :");
+}

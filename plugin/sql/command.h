@@ -1,0 +1,21 @@
+/* Tells from a TOI statement's text what a node with patches asks its server. The text may be any
+ * bytes. */
+#ifndef LS_SQL_COMMAND_H
+#define LS_SQL_COMMAND_H
+
+#include "plugin/records/facts.h"
+#include "plugin/sql/head.h"
+
+/* Returns the command as which the server parses it. Never LS_COMMAND_UNKNOWN. */
+enum ls_command ls_command_of(const struct ls_statement *st);
+
+/* Whether the result of the statement can depend on session variables that the server does not
+ * replicate. ENABLE KEYS and DISABLE KEYS, which a dump sends under LOCK TABLES, do not. */
+bool ls_command_takes_settings(const struct ls_statement *st);
+
+/* Whether it is an account statement with CURRENT_USER or CURRENT_ROLE. */
+bool ls_command_names_own_account(const struct ls_sql_text *text);
+/* Whether it is SET PASSWORD without FOR. */
+bool ls_command_sets_own_password(const struct ls_statement *st);
+
+#endif
