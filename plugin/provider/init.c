@@ -8,6 +8,7 @@
 #include "plugin/provider/client/commit.h"
 #include "plugin/provider/client/context.h"
 #include "plugin/provider/client/deadlocks.h"
+#include "plugin/provider/client/sync_wait.h"
 #include "plugin/provider/client/taken_back.h"
 #include "plugin/provider/connect.h"
 #include "plugin/provider/context.h"
@@ -113,6 +114,7 @@ static void init_parts(struct ls_provider *p, int64_t position)
     ls_surveys_start(p);
     p->client->sequence_rows = ls_sequence_rows_start(p);
     ls_sequence_values_start(p);
+    ls_sync_wait_start(p);
     ls_builds_start(p);
     p->client->deadlocks = ls_deadlocks_start(p);
     ls_aligner_start(p);
@@ -126,6 +128,7 @@ static void destroy_parts(struct ls_provider *p)
     ls_events_serve(NULL);
     ls_aligner_stop();
     ls_taken_back_stop();
+    ls_sync_wait_stop();
     ls_surveys_stop(p);
     ls_sequence_values_stop();
     ls_sequence_rows_stop(p->client->sequence_rows);

@@ -52,6 +52,12 @@
 #define LS_SQLCOM_SELECT 0
 #define LS_SQLCOM_CREATE_TABLE 1
 #define LS_SQLCOM_SHOW_STATUS 16
+#define LS_WSREP_SYNC_WAIT_BEFORE_READ 1
+#define LS_WSREP_SYNC_WAIT_BEFORE_UPDATE_DELETE 2
+#define LS_WSREP_SYNC_WAIT_BEFORE_INSERT_REPLACE 4
+#define LS_WSREP_SYNC_WAIT_BEFORE_SHOW 8
+#define LS_F_UNLCK 2 /* the type with which external_lock() ends a statement */
+#define LS_NAME_LEN 192
 #define LS_OPTION_SAFE_UPDATES (1LL << 16)
 #define LS_OPTION_BIN_LOG (1LL << 18)
 #define LS_OPTION_NOT_AUTOCOMMIT (1LL << 19)
@@ -116,6 +122,7 @@ enum ls_pending_error {
 #define LS_MDL_SHARED_NO_WRITE 7
 #define LS_MDL_SHARED_NO_READ_WRITE 8 /* what LOCK TABLES ... WRITE holds; DDL holds more */
 #define LS_MDL_EXCLUSIVE 9
+#define LS_MDL_BACKUP_WAIT_DDL 3
 #define LS_MDL_BACKUP_WAIT_COMMIT 4
 #define LS_MDL_BACKUP_FTWRL2 6
 #define LS_MDL_BACKUP_TRANS_DML 8
@@ -191,7 +198,9 @@ enum ls_pending_error {
 
 #define LS_THD_BYTES_MIN 16384
 #define LS_THD_WORDS_MAX 8192
-#define LS_THD_TIMER_WITHIN 4096   /* words */
+#define LS_THD_TIMER_WITHIN 4096          /* words */
+#define LS_THD_CLIENT_FLAG_TO_RETRIES 254 /* in bytes, up to wsrep_retry_counter */
+#define LS_THD_WSREP_XID_TO_RETRIES 240
 #define LS_THD_LEX_WITHIN 4        /* words before the query's text */
 #define LS_TRANSACTION_WITHIN 1024 /* bytes of its wsrep::client_state */
 #define LS_TIMER_WORDS_MAX 16
@@ -381,6 +390,7 @@ enum {
 #define LS_HA_ERR_FOUND_DUPP_UNIQUE 141
 #define LS_HA_ERR_CRASHED_ON_REPAIR 144
 #define LS_HA_ERR_CRASHED_ON_USAGE 145
+#define LS_HA_ERR_LOCK_WAIT_TIMEOUT 146
 #define LS_HA_ERR_LOCK_DEADLOCK 149
 #define LS_HA_ERR_CANNOT_ADD_FOREIGN 150
 #define LS_HA_ERR_NO_REFERENCED_ROW 151

@@ -119,6 +119,8 @@ INLINE void check_connections()
     ABOVE(LS_THD_BYTES_MIN, AT(THD, default_transaction) + sizeof(THD::st_transactions));
     AT_LEAST(LS_THD_WORDS_MAX, WORDS(THD));
     ABOVE(LS_THD_TIMER_WITHIN, WORD(THD, query_timer.func));
+    IS(LS_THD_CLIENT_FLAG_TO_RETRIES, AT(THD, wsrep_retry_counter) - AT(THD, wsrep_client_thread));
+    IS(LS_THD_WSREP_XID_TO_RETRIES, AT(THD, wsrep_retry_counter) - AT(THD, wsrep_xid.formatID));
     AT_LEAST(LS_THD_LEX_WITHIN, WORD(THD, query_string) - WORD(THD, lex));
     AT_LEAST(LS_TIMER_WORDS_MAX, WORDS(thr_timer_t));
 }
@@ -375,6 +377,9 @@ INLINE void check_objects()
     VIRTUAL(ls_parsed, LEX);
     FIELD(ls_parsed, command, LEX, sql_command);
     FIELD(ls_parsed, table, LEX, query_tables);
+    FIELD(ls_parsed, routine_count, LEX, sroutines.records);
+    FIELD(ls_server_table_use, next, TABLE_LIST, next_global);
+    FIELD(ls_server_table_use, db, TABLE_LIST, db);
     FIELD(ls_server_cache, position, IO_CACHE, pos_in_file);
     FIELD(ls_server_cache, limit, IO_CACHE, end_of_file);
     FIELD(ls_server_gtid_counter, drawn, Wsrep_gtid_server, m_seqno);

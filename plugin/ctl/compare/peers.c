@@ -94,7 +94,7 @@ static bool prepare(struct ls_verify_peer *p, void *ctx)
 bool ls_verify_catch_up(struct ls_verify_peer *p, void *ctx)
 {
     int64_t deadline = ls_clock_us() + LS_VERIFY_REPLICA_US;
-    bool ok = ls_ctl_exec(p->control, "SELECT 1");
+    bool ok = ls_ctl_exec(p->control, "SET STATEMENT wsrep_sync_wait = 15 FOR SELECT 1");
 
     if (!ok && p->replica && ls_clock_us() >= deadline) {
         p->misses = LS_VERIFY_REPLICA_MISSES;

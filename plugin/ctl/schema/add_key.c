@@ -223,7 +223,7 @@ enum ls_ctl_exit ls_doctor_print_key_sql(struct ls_ctl_node *n, const char *tabl
         return ls_ctl_fail(LS_CTL_USAGE, "'%s' names no database. Write DB.TABLE", table);
     }
     if (!ls_ctl_connect(n) ||
-        !ls_ctl_exec(n, "SET wsrep_sync_wait = 1, sql_quote_show_create = ON")) {
+        !ls_ctl_exec(n, "SET wsrep_sync_wait = 15, sql_quote_show_create = ON")) {
         return ls_ctl_fail(LS_CTL_FAILED, "%s: %s", n->name, n->error);
     }
     if (!ls_ctl_has_privilege(n, "SELECT", NULL) && !ls_ctl_has_privilege(n, "REFERENCES", NULL)) {

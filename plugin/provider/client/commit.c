@@ -29,6 +29,7 @@
 #include "plugin/provider/ddl/origin/table_fence.h"
 #include "plugin/provider/mariadb/hooks/autocommit_retry.h"
 #include "plugin/provider/mariadb/hooks/hooks.h"
+#include "plugin/provider/mariadb/hooks/read_session.h"
 #include "plugin/provider/mariadb/hooks/statement_end.h"
 #include "plugin/provider/mariadb/server/abi/server.h"
 #include "plugin/provider/mariadb/server/applier/apply_failure.h"
@@ -808,6 +809,7 @@ wsrep_status_t ls_commit_release(wsrep_t *self, wsrep_ws_handle_t *handle)
     if (unchanged) { /* the server rolls such a transaction back, without the connection's lock */
         ls_answer_await_unchanged(ls_node_of(self));
     }
+    ls_read_session_release(!unchanged);
     ls_autocommit_retry_decide();
     ls_statement_end_answer(has_created);
     return rc;

@@ -21,6 +21,7 @@ struct ls_client_context {
     struct ls_replays replays;
     struct ls_deadlocks *deadlocks;
     struct ls_causal causal;
+    _Atomic unsigned long current_pauser; /* see ls_sync_wait_before_pause(); 0: none */
     struct ls_sequence_rows *sequence_rows;
     _Atomic uint64_t max_ws_size;
     _Atomic int64_t fragment_log_us; /* when the refusal of streaming may be logged again */

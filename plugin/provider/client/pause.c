@@ -3,6 +3,7 @@
 #include "plugin/provider/client/pause.h"
 
 #include "plugin/provider/apply/apply.h"
+#include "plugin/provider/client/sync_wait.h"
 #include "plugin/provider/delivery/context.h"
 #include "plugin/provider/mariadb/server/abi/server.h"
 #include "plugin/provider/mariadb/server/durability/flush_timer.h"
@@ -61,8 +62,9 @@ static void mark_paused(struct ls_provider *p, int64_t seqno)
 wsrep_seqno_t ls_pause_begin(wsrep_t *self)
 {
     struct ls_provider *p = ls_node_of(self);
-    struct ls_engine *e = ls_node_use_engine(p);
 
+    ls_sync_wait_before_pause(p);
+    struct ls_engine *e = ls_node_use_engine(p);
     ls_mutex_lock(&p->lock);
     p->gate.pause = ls_pause_state_next(p->gate.pause, LS_PAUSE_ON_PAUSE);
     p->gate.pauser = ls_server_connection_id();

@@ -3,7 +3,9 @@
 
 #include "plugin/provider/client/context.h"
 #include "plugin/provider/mariadb/hooks/binlog.h"
+#include "plugin/provider/mariadb/hooks/read_session.h"
 #include "plugin/provider/mariadb/server/abi/server.h"
+#include "plugin/provider/mariadb/server/locks/backup_lock.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/state.h"
 #include "plugin/provider/recv/context.h"
@@ -12,6 +14,15 @@
 
 #include <limits.h>
 #include <string.h>
+
+#define FIRST_CHECK_US 1000 /* a read checks why it still waits, at intervals that double */
+#define CHECK_US 100000
+
+struct read {
+    int64_t seqno; /* that must be applied */
+    int64_t deadline_us;
+    bool has_locks; /* its statement has metadata locks already */
+};
 
 wsrep_status_t ls_sync_wait_last_committed(wsrep_t *self, wsrep_gtid_t *gtid)
 {
@@ -51,35 +62,140 @@ static enum ls_rc causal_point(struct ls_provider *p, int64_t deadline_us, int64
     return rc;
 }
 
-static wsrep_status_t wait_causal(struct ls_provider *p, int timeout_s)
+static int64_t deadline_of(struct ls_provider *p, int timeout_s)
 {
-    int64_t seqno = LS_SEQNO_UNDEFINED;
-    int64_t timeout_us;
-
-    atomic_fetch_add(&p->counters.causal_reads, 1);
-    if (!ls_state_accepts_writes(p)) {
-        return WSREP_CONN_FAIL;
-    }
     ls_mutex_lock(&p->lock);
-    timeout_us = p->settings.causal_read_timeout_us;
+    const int64_t usual_us = p->settings.causal_read_timeout_us;
     ls_mutex_unlock(&p->lock);
+    return ls_clock_us() + (timeout_s >= 0 ? (int64_t)timeout_s * 1000000 : usual_us);
+}
+
+static void note_reader(struct ls_provider *p)
+{
     if (atomic_load(&p->commits_early)) {
         ls_causal_begin(&p->client->causal);
     }
-    if (timeout_s >= 0) {
-        timeout_us = (int64_t)timeout_s * 1000000;
+}
+
+static enum ls_rc begin_read(struct ls_provider *p, struct read *r, int timeout_s)
+{
+    atomic_fetch_add(&p->counters.causal_reads, 1);
+    if (!ls_state_accepts_writes(p)) {
+        return LS_E_NOT_PRIMARY;
     }
-    int64_t deadline_us = ls_clock_us() + timeout_us;
-    enum ls_rc rc = ls_streams_await_rollbacks_until(&p->streams, deadline_us)
-                        ? causal_point(p, deadline_us, &seqno)
-                        : LS_E_TIMEOUT;
-    if (rc == LS_OK) {
-        rc = ls_monitor_wait(&p->apply_order, seqno, deadline_us, NULL, NULL);
+    note_reader(p);
+    r->deadline_us = deadline_of(p, timeout_s);
+    return ls_streams_await_rollbacks_until(&p->streams, r->deadline_us)
+               ? causal_point(p, r->deadline_us, &r->seqno)
+               : LS_E_TIMEOUT;
+}
+
+/* Returns LS_E_INTERRUPTED if the statement is killed, and LS_E_BUSY if it is in the way itself. */
+static enum ls_rc await_applied(struct ls_provider *p, const struct read *r)
+{
+    enum ls_rc rc = LS_E_TIMEOUT;
+    int64_t waiter;
+
+    for (int64_t slice_us = FIRST_CHECK_US; rc == LS_E_TIMEOUT; slice_us *= 2) {
+        slice_us = slice_us < CHECK_US ? slice_us : CHECK_US;
+        const int64_t until_us = ls_clock_us() + slice_us;
+
+        if (until_us >= r->deadline_us) {
+            rc = ls_monitor_wait(&p->apply_order, r->seqno, r->deadline_us, NULL, NULL);
+            break;
+        }
+        rc = ls_monitor_wait(&p->apply_order, r->seqno, until_us, NULL, NULL);
+        if (rc == LS_E_TIMEOUT && r->has_locks &&
+            ls_running_waits_for_me(&p->running, r->seqno + 1, &waiter)) {
+            rc = LS_E_BUSY;
+        } else if (rc == LS_E_TIMEOUT && ls_server_is_killed()) {
+            rc = LS_E_INTERRUPTED;
+        }
     }
-    if (atomic_load(&p->state.inconsistent)) {
-        return WSREP_CONN_FAIL; /* seqnos still advance, but nothing is applied */
-    }
+    /* Seqnos still advance on an inconsistent node, but nothing is applied. */
+    return atomic_load(&p->state.inconsistent) ? LS_E_NOT_PRIMARY : rc;
+}
+
+static wsrep_status_t wait_causal(struct ls_provider *p, int timeout_s)
+{
+    struct read r = {0};
+    enum ls_rc rc = begin_read(p, &r, timeout_s);
+
+    rc = rc == LS_OK ? await_applied(p, &r) : rc;
     return rc == LS_OK ? WSREP_OK : rc == LS_E_TIMEOUT ? WSREP_TRX_MISSING : WSREP_CONN_FAIL;
+}
+
+/* ---- sessions that hold locks ---- */
+
+static _Thread_local struct read locked_read;
+
+static enum ls_read_wait wait_with_locks(struct ls_provider *p, bool begins)
+{
+    locked_read.has_locks = begins;
+    ls_server_wait_begin();
+    enum ls_rc rc = begins ? begin_read(p, &locked_read, -1) : LS_OK;
+    rc = rc == LS_OK ? await_applied(p, &locked_read) : rc;
+    ls_server_wait_end();
+    return rc == LS_OK ? LS_READ_CURRENT : rc == LS_E_BUSY ? LS_READ_BLOCKS : LS_READ_FAILED;
+}
+
+static enum ls_read_wait begin_with_locks(void *p)
+{
+    return wait_with_locks(p, true);
+}
+
+static enum ls_read_wait resume_without_locks(void *p)
+{
+    return wait_with_locks(p, false);
+}
+
+void ls_sync_wait_start(struct ls_provider *p)
+{
+    static const struct ls_read_waiter waiter = {begin_with_locks, resume_without_locks};
+
+    ls_read_session_watch(&waiter, p);
+}
+
+void ls_sync_wait_stop(void)
+{
+    ls_read_session_watch(NULL, NULL);
+}
+
+/* The pause itself waits until all that was delivered is applied. */
+void ls_sync_wait_before_pause(struct ls_provider *p)
+{
+    struct read r = {0};
+    bool is_current = ls_read_session_waits() && begin_read(p, &r, -1) == LS_OK;
+
+    while (is_current && atomic_load(&p->delivered_seqno) < r.seqno) {
+        is_current = ls_clock_us() < r.deadline_us && ls_state_accepts_writes(p);
+        ls_thread_sleep(FIRST_CHECK_US);
+    }
+    atomic_store(&p->client->current_pauser, is_current ? ls_server_connection_id() : 0);
+}
+
+/* Whether the session keeps what it can read from changing, and had all earlier commits when it
+ * took its lock. Its reads take effect at that moment. */
+static bool has_current_lock(struct ls_provider *p)
+{
+    const unsigned long pauser = atomic_load(&p->client->current_pauser);
+
+    return ls_read_session_has_current_locks() ||
+           (pauser != 0 && pauser == ls_server_connection_id() && ls_backup_lock_pauses());
+}
+
+/* ---- the server's call ---- */
+
+static bool needs_no_wait(struct ls_provider *p)
+{
+    if (ls_read_session_needs_no_wait()) {
+        return true;
+    }
+    if (!has_current_lock(p) || !ls_state_accepts_writes(p)) {
+        return false;
+    }
+    note_reader(p);
+    return true;
 }
 
 /* Also called inside the commit order, with upto one below the caller's own seqno (trap 15). So it
@@ -104,6 +220,12 @@ wsrep_status_t ls_sync_wait(wsrep_t *self, wsrep_gtid_t *upto, int timeout_s, ws
 {
     struct ls_provider *p = ls_node_of(self);
 
+    if (upto == NULL && needs_no_wait(p)) {
+        if (gtid != NULL) { /* with a position, the query's further statements would not wait */
+            *gtid = (wsrep_gtid_t){.seqno = WSREP_SEQNO_UNDEFINED};
+        }
+        return WSREP_OK;
+    }
     ls_server_wait_begin();
     wsrep_status_t rc = upto != NULL ? wait_upto(p, upto, timeout_s) : wait_causal(p, timeout_s);
     ls_server_wait_end();

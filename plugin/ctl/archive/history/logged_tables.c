@@ -56,7 +56,7 @@ static enum ls_rc read_position(struct ls_ctl_node *n, int64_t *seqno, struct ls
     bool synced = ls_ctl_exec(n, "%s",
                               ls_ctl_status_is(n, "lockstep_superseded", "ON")
                                   ? "SET SESSION wsrep_dirty_reads = ON"
-                                  : "SET STATEMENT wsrep_sync_wait = 1 FOR SELECT 1") &&
+                                  : "SET STATEMENT wsrep_sync_wait = 15 FOR SELECT 1") &&
                   ls_ctl_refresh(n);
     n->timeout_us = timeout_us;
     *seqno = ls_ctl_status_number(n, "wsrep_last_committed", -1);

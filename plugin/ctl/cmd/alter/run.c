@@ -150,7 +150,7 @@ bool ls_alter_catch_up(struct ls_alter_run *r)
     const char *what = "catch up with the cluster";
     int64_t one;
 
-    return ls_alter_exec(r, what, "SET SESSION wsrep_sync_wait=1") &&
+    return ls_alter_exec(r, what, "SET SESSION wsrep_sync_wait=15") &&
            ls_alter_number(r, &one, what, "SELECT COUNT(*) AS n FROM information_schema.ENGINES") &&
            ls_alter_exec(r, what, "SET SESSION wsrep_sync_wait=0");
 }

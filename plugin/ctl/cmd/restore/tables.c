@@ -88,7 +88,7 @@ static enum ls_rc open_session(struct ls_ctl_node *n, struct ls_error *err)
                                  "1, innodb_strict_mode = 0, innodb_compression_default = 0,"
                                  " max_statement_time = 0, sql_big_selects = 1, "
                                  "group_concat_max_len = 65536, wait_timeout = 86400,"
-                                 " net_write_timeout = 86400, wsrep_sync_wait = 1");
+                                 " net_write_timeout = 86400, wsrep_sync_wait = 9");
     n->timeout_us = 0;
     return opened ? LS_OK : ls_error_set(err, LS_E_IO, "%.100s: %.350s", n->name, n->error);
 }

@@ -163,7 +163,7 @@ void ls_lab_expect(struct ls_lab_session *s, const char *statement, unsigned err
 static struct ls_lab_session *open_behind(struct ls_lab *l, int node, enum ls_lab_verdict verdict,
                                           const char *why)
 {
-    static const char catch_up[] = "SET STATEMENT wsrep_sync_wait = 1 FOR SELECT 1";
+    static const char catch_up[] = "SET STATEMENT wsrep_sync_wait = 15 FOR SELECT 1";
     struct ls_lab_session *s = ls_alloc(sizeof(*s));
     const struct ls_ctl_node *control = l->nodes[node].control;
 

@@ -15,6 +15,7 @@
 #include "plugin/provider/mariadb/hooks/row_search.h"
 
 #include "plugin/provider/mariadb/hooks/handler_slots.h"
+#include "plugin/provider/mariadb/hooks/read_session.h"
 #include "plugin/provider/mariadb/hooks/slots.h"
 #include "plugin/provider/mariadb/server/abi/series.h"
 #include "plugin/provider/mariadb/server/abi/server.h"
@@ -280,7 +281,9 @@ static int init_index(void *handler, unsigned index, bool sorted)
 static int lock(void *handler, void *connection, int type)
 {
     search.handler = search.handler == handler ? NULL : search.handler;
-    return usual.lock(handler, connection, type);
+    const int error = type != LS_F_UNLCK ? ls_read_session_lock(connection) : 0;
+
+    return error != 0 ? error : usual.lock(handler, connection, type);
 }
 
 /* Both handlers derive from one class. A server without partitioning needs nothing. */
@@ -309,9 +312,12 @@ bool ls_hook_row_search(void)
         return false;
     }
     usual.previous = (__typeof__(usual.previous))scans[LS_TO_PREVIOUS];
+    if (!LS_HANDLER_WRAP(writes + LS_TO_LOCK, usual.lock, lock)) {
+        return false;
+    }
+    ls_read_session_sees_locks();
     /* The slot that begins a search comes last. */
-    return LS_HANDLER_WRAP(writes + LS_TO_LOCK, usual.lock, lock) &&
-           LS_HANDLER_WRAP(writes + LS_TO_INDEX_INIT, usual.init_index, init_index) &&
+    return LS_HANDLER_WRAP(writes + LS_TO_INDEX_INIT, usual.init_index, init_index) &&
            LS_HANDLER_WRAP(scans + LS_TO_NEXT, usual.next, next_row) &&
            LS_HANDLER_WRAP(writes + LS_TO_SCAN_INIT, usual.init_scan, init_scan) &&
            wrap_partitions(scans + LS_TO_NEXT, writes + LS_TO_SCAN_INIT);

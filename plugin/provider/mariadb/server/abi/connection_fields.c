@@ -1,6 +1,7 @@
 /* Lets the server's own functions show each place on a stand-in. */
 #include "plugin/provider/mariadb/server/abi/connection_fields.h"
 
+#include "plugin/provider/mariadb/server/abi/series.h"
 #include "plugin/provider/mariadb/server/abi/server.h"
 #include "plugin/provider/mariadb/server/abi/structs.h"
 #include "plugin/provider/mariadb/server/abi/symbols.h"
@@ -17,7 +18,7 @@
 #define TRIAL_STATUS 7
 
 /* Offsets in a connection; 0: unknown. */
-static _Atomic size_t error_at, retries_at, insert_id_at, row_count_at;
+static _Atomic size_t error_at, retries_at, insert_id_at, row_count_at, client_flag_at;
 static atomic_bool is_unknown;
 
 /* Gives each word its own address, so that a value which is read names its place. */
@@ -88,6 +89,19 @@ static size_t find_error(const void *connection, uintptr_t *stand_in, size_t siz
     return state_at != 0 && found != NULL ? state_at + (size_t)(found - (const char *)stand_in) : 0;
 }
 
+/* No function shows the flag. An empty Xid follows it closely, which shows that no field lies
+ * between it and the count of retries but those of the known series. */
+static size_t find_client_flag(const char *connection)
+{
+    long format = 0;
+
+    if (ls_series() == NULL || retries_at <= LS_THD_CLIENT_FLAG_TO_RETRIES) {
+        return 0;
+    }
+    memcpy(&format, connection + retries_at - LS_THD_WSREP_XID_TO_RETRIES, sizeof(format));
+    return format == -1 ? retries_at - LS_THD_CLIENT_FLAG_TO_RETRIES : 0;
+}
+
 /* The users of the fields call these too. */
 static bool has_symbols(void)
 {
@@ -108,6 +122,7 @@ void ls_connection_fields_find(const void *connection)
         retries_at = offset_of(ls_symbols.retries(addressed(stand_in)), stand_in, size);
         insert_id_at = find_insert_id(stand_in, size);
         row_count_at = find_row_count(stand_in, size);
+        client_flag_at = find_client_flag(connection);
     }
     is_unknown = error_at == 0 || retries_at == 0 || insert_id_at == 0 || row_count_at == 0;
     free(stand_in);
@@ -131,6 +146,11 @@ int *ls_connection_pending_error(void *connection)
 unsigned long *ls_connection_retries(void *connection)
 {
     return field(connection, retries_at);
+}
+
+bool *ls_connection_client_flag(void *connection)
+{
+    return field(connection, client_flag_at);
 }
 
 uint64_t *ls_connection_last_insert_id(void *connection)

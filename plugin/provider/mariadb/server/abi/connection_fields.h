@@ -18,6 +18,8 @@ bool ls_connection_fields_are_unknown(void);
 int *ls_connection_pending_error(void *connection);
 /* Finds the count of how often the server has repeated the present statement. */
 unsigned long *ls_connection_retries(void *connection);
+/* Finds wsrep_client_thread, without which the server makes no causal wait. */
+bool *ls_connection_client_flag(void *connection);
 /* Finds the value of LAST_INSERT_ID(). */
 uint64_t *ls_connection_last_insert_id(void *connection);
 /* Finds the value of ROW_COUNT(). */

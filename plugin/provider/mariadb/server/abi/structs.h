@@ -211,6 +211,16 @@ struct ls_parsed {
     const void *functions;
     int command;
     void *const *table; /* its first TABLE_LIST, or NULL */
+    const void *unused[5];
+    unsigned long routine_count; /* the stored functions that it calls */
+};
+
+/* The beginning of a TABLE_LIST */
+struct ls_server_table_use {
+    const void *unused_local;
+    const struct ls_server_table_use *next; /* in the whole statement */
+    const void *unused[2];
+    struct ls_server_text db;
 };
 
 /* The beginning of an IO_CACHE */

@@ -78,6 +78,11 @@ bool ls_backup_lock_blocks_commits(void)
     return holds(LS_MDL_BACKUP_FTWRL2) || holds(LS_MDL_BACKUP_WAIT_COMMIT);
 }
 
+bool ls_backup_lock_pauses(void)
+{
+    return holds(LS_MDL_BACKUP_WAIT_DDL) || ls_backup_lock_blocks_commits();
+}
+
 void *ls_backup_lock_try(void)
 {
     void *context = ls_symbols.lock_context(ls_symbols.current());

@@ -1,0 +1,257 @@
+/* See read_session.h.
+ *
+ * A LOCK TABLES can get its locks before an earlier commit is applied, which then waits for them.
+ * It aborts itself, waits without the locks, and the server repeats it as after any conflict. In a
+ * transaction or with autocommit off the server repeats nothing, but there the implicit commit
+ * calls the provider before the locks are taken. */
+#include "plugin/provider/mariadb/hooks/read_session.h"
+
+#include "plugin/provider/mariadb/hooks/parsed.h"
+#include "plugin/provider/mariadb/server/abi/connection_fields.h"
+#include "plugin/provider/mariadb/server/abi/series.h"
+#include "plugin/provider/mariadb/server/abi/server.h"
+#include "plugin/provider/mariadb/server/abi/symbols.h"
+#include "plugin/provider/mariadb/server/locks/lock_waits.h"
+#include "plugin/provider/mariadb/server/session/client_socket.h"
+#include "plugin/provider/mariadb/server/session/session.h"
+#include "plugin/server/constants.h"
+
+#include <stdatomic.h>
+#include <string.h>
+#include <strings.h>
+
+static const struct ls_read_waiter *_Atomic waiter;
+static void *waiter_ctx;
+static const void *sync_wait, *dirty_reads;
+static atomic_bool sees_locks;
+
+/* The LOCK TABLES on this thread. */
+static _Thread_local struct {
+    const void *connection;
+    enum {
+        UNCHECKED,
+        YIELDED, /* it has aborted itself */
+        REPEATS, /* and has waited since, so its second attempt is current */
+        CURRENT,
+    } state;
+    int64_t began_us; /* tells a CURRENT one from the session's next */
+} locking;
+
+static const void *find_variable(const char *name)
+{
+    return ls_symbols.find_variable(name, strlen(name));
+}
+
+void ls_read_session_watch(const struct ls_read_waiter *w, void *ctx)
+{
+    const struct ls_symbols *s = &ls_symbols;
+
+    if (w != NULL && ls_series() != NULL && s->find_variable != NULL && s->session_slot != NULL &&
+        s->global_slot != NULL && s->replicates != NULL && s->is_local != NULL) {
+        sync_wait = find_variable("wsrep_sync_wait");
+        dirty_reads = find_variable("wsrep_dirty_reads");
+        waiter_ctx = ctx;
+    }
+    atomic_store(&waiter, sync_wait != NULL && dirty_reads != NULL ? w : NULL);
+}
+
+void ls_read_session_sees_locks(void)
+{
+    atomic_store(&sees_locks, ls_lock_waits_known() && ls_symbols.abort_self != NULL &&
+                                  ls_symbols.request_rollback != NULL);
+}
+
+static unsigned own_setting(void *connection)
+{
+    return *(const unsigned *)(const void *)ls_symbols.session_slot(sync_wait, connection, NULL);
+}
+
+/* ---- statements that need no wait ---- */
+
+/* A derived table has an empty schema, and its own tables are in the same list. Older releases lack
+ * a word before the name, and so show its length in place of the text. */
+static bool is_of_server(const struct ls_server_table_use *t)
+{
+    static const char *const schemas[] = {"", "performance_schema", "sys"};
+
+    if ((uintptr_t)t->db.str <= LS_NAME_LEN || t->db.length > LS_NAME_LEN) {
+        return false;
+    }
+    for (size_t i = 0; i < sizeof(schemas) / sizeof(schemas[0]); i++) {
+        if (strcmp(t->db.str, schemas[i]) == 0) {
+            return true;
+        }
+    }
+    return strcasecmp(t->db.str, "information_schema") == 0;
+}
+
+bool ls_read_session_needs_no_wait(void)
+{
+    void *connection = ls_server_connection();
+
+    if (atomic_load(&waiter) == NULL || connection == NULL) {
+        return false;
+    }
+    const unsigned own = own_setting(connection);
+    const void *global = (const void *)ls_symbols.global_slot(sync_wait, NULL, NULL);
+    const struct ls_parsed *p = ls_parsed_find(connection);
+
+    if (own != *(const volatile unsigned *)global || (own & LS_WSREP_SYNC_WAIT_BEFORE_SHOW) != 0 ||
+        p == NULL || p->command != LS_SQLCOM_SELECT || p->routine_count != 0) {
+        return false;
+    }
+    const struct ls_server_table_use *t = (const void *)p->table;
+    while (t != NULL && is_of_server(t)) {
+        t = t->next;
+    }
+    return t == NULL;
+}
+
+/* ---- a connection that was reset ---- */
+
+/* Returns the server's flag of a client's connection if a reset has cleared it, or else NULL. */
+static bool *cleared_flag(void *connection)
+{
+    bool *flag = ls_connection_client_flag(connection);
+    size_t size = 0;
+
+    return flag != NULL && !*flag && ls_server_can_withhold_answer() &&
+                   ls_symbols.is_local(connection) && ls_client_socket_packet(&size) != NULL
+               ? flag
+               : NULL;
+}
+
+static bool asks_for(void *connection, unsigned kinds)
+{
+    return (own_setting(connection) & kinds) != 0 && ls_symbols.replicates(connection) &&
+           *(const char *)(const void *)ls_symbols.session_slot(dirty_reads, connection, NULL) == 0;
+}
+
+/* In a transaction, this is also the wait of its BEGIN. */
+static unsigned omitted_kinds(void)
+{
+    const bool only_writes =
+        ls_session_command() == LS_COMMAND_ROWS && !ls_server_is_in_transaction();
+
+    return LS_WSREP_SYNC_WAIT_BEFORE_UPDATE_DELETE | LS_WSREP_SYNC_WAIT_BEFORE_INSERT_REPLACE |
+           (only_writes ? 0 : LS_WSREP_SYNC_WAIT_BEFORE_READ);
+}
+
+static int wait_after_reset(const struct ls_read_waiter *w, void *connection, bool *flag)
+{
+    const bool is_dml = ls_session_reads_rows() || ls_session_command() == LS_COMMAND_ROWS;
+
+    if (!is_dml || ls_symbols.has_priority(connection, 0) != 0) {
+        return 0;
+    }
+    if (asks_for(connection, omitted_kinds()) && w->wait(waiter_ctx) != LS_READ_CURRENT) {
+        return LS_HA_ERR_LOCK_WAIT_TIMEOUT;
+    }
+    *flag = true;
+    return 0;
+}
+
+/* ---- LOCK TABLES ---- */
+
+bool ls_read_session_waits(void)
+{
+    void *connection = ls_server_connection();
+    const bool *flag = ls_connection_client_flag(connection);
+
+    return atomic_load(&waiter) != NULL && flag != NULL &&
+           (*flag || cleared_flag(connection) != NULL) &&
+           asks_for(connection, LS_WSREP_SYNC_WAIT_BEFORE_READ);
+}
+
+bool ls_read_session_has_current_locks(void)
+{
+    return atomic_load(&sees_locks) && ls_server_holds_table_locks();
+}
+
+static int64_t statement_time(void)
+{
+    uint32_t microseconds = 0;
+
+    (void)ls_session_microseconds(&microseconds);
+    return ls_session_seconds() * 1000000 + microseconds;
+}
+
+static bool has_waited(void *connection)
+{
+    const unsigned long *retries = ls_connection_retries(connection);
+
+    return locking.connection == connection &&
+           (locking.state == CURRENT ? locking.began_us == statement_time()
+                                     : locking.state == REPEATS && retries != NULL && *retries > 0);
+}
+
+static int check_locks(const struct ls_read_waiter *w, void *connection)
+{
+    const enum ls_read_wait result = has_waited(connection) ? LS_READ_CURRENT : w->wait(waiter_ctx);
+
+    locking.connection = connection;
+    locking.began_us = statement_time();
+    locking.state = result == LS_READ_CURRENT  ? CURRENT
+                    : result == LS_READ_BLOCKS ? YIELDED
+                                               : UNCHECKED;
+    if (result == LS_READ_BLOCKS) {
+        ls_symbols.abort_self(connection);
+        ls_symbols.request_rollback(connection, true);
+        return LS_HA_ERR_LOCK_DEADLOCK;
+    }
+    return result == LS_READ_CURRENT ? 0 : LS_HA_ERR_LOCK_WAIT_TIMEOUT;
+}
+
+int ls_read_session_lock(void *connection)
+{
+    const struct ls_read_waiter *w = atomic_load(&waiter);
+
+    if (w == NULL || !atomic_load(&sees_locks) || connection != ls_server_connection()) {
+        return 0;
+    }
+    if (ls_server_holds_table_locks()) {
+        return ls_session_locks_tables() && ls_read_session_waits() ? check_locks(w, connection)
+                                                                    : 0;
+    }
+    bool *flag = cleared_flag(connection);
+    return flag != NULL ? wait_after_reset(w, connection, flag) : 0;
+}
+
+/* The server is about to take the locks, for the first or the second time. */
+static void wait_before_locks(const struct ls_read_waiter *w, void *connection, bool has_yielded)
+{
+    if (has_yielded) {
+        locking.state = w->resume(waiter_ctx) == LS_READ_CURRENT ? REPEATS : UNCHECKED;
+    } else if (ls_session_error() == 0 && !ls_server_holds_table_locks() &&
+               w->wait(waiter_ctx) == LS_READ_CURRENT) {
+        locking.connection = connection;
+        locking.state = CURRENT;
+        locking.began_us = statement_time();
+    }
+}
+
+void ls_read_session_release(bool has_sent)
+{
+    const struct ls_read_waiter *w = atomic_load(&waiter);
+    void *connection = ls_server_connection();
+
+    if (w == NULL || !ls_server_can_withhold_answer()) {
+        return;
+    }
+    const bool has_yielded =
+        locking.connection == connection && locking.state == YIELDED && ls_session_error() != 0;
+    bool *flag = cleared_flag(connection);
+
+    locking.state = UNCHECKED;
+    if (flag != NULL && !ls_session_is_in_transaction()) {
+        *flag = true;
+    }
+    if (atomic_load(&sees_locks) && ls_session_locks_tables() && ls_read_session_waits()) {
+        void *left = has_sent ? ls_server_leave_connection() : NULL;
+
+        if (!has_sent || left != NULL) {
+            wait_before_locks(w, connection, has_yielded);
+        }
+        ls_server_enter_connection(left);
+    }
+}
