@@ -14,6 +14,7 @@
 : "${PROVIDER:=$LS_ROOT/build/liblockstep.so}"
 : "${SST:=rsync}"
 : "${THREADS:=$(sed -n 's/^wsrep_slave_threads=//p' "$LS_ROOT/scripts/lib/init.cnf")}"
+: "${READ_WAIT:=yes}" # no: without wsrep_sync_wait=1
 : "${CLUSTER:=lockstep_test}"
 : "${NODES:=3}"
 : "${NODE_OPTIONS:=}"
@@ -139,6 +140,15 @@ cluster_address() {
     echo "gcomm://$list"
 }
 
+# init_settings NODE: the lines of init.cnf that `init` would write for it. An SST by mysqldump fails with wsrep_sync_wait.
+init_settings() {
+    local omitted=wsrep_slave_threads
+    [[ $READ_WAIT = yes && ${LOCKSTEP_SERVER_PATCHES:-} != no && $NODE_OPTIONS != *server.patches=no* && $SST != mysqldump &&
+        $PROVIDER != *libgalera* ]] || omitted+='|wsrep_sync_wait'
+    ! grep -qE '^log[-_]bin *(=|$)' <<<"$(profile_settings "$1")"$'\n'"$NODE_CNF" || omitted+='|log_bin_trust_function_creators'
+    sed -E "/^(#|$omitted)/d; s/_/-/g" "$LS_ROOT/scripts/lib/init.cnf"
+}
+
 # node_configure I: writes its my.cnf again (data stays), for tests that change a setting.
 # With the plugin wsrep-provider, which MariaDB 11 has, wsrep_provider_options could not be set at run time.
 node_configure() {
@@ -163,7 +173,7 @@ max-connections=300
 performance-schema=OFF
 innodb-log-file-size=16M
 innodb-buffer-pool-size=64M
-$(sed '/^#/d; /^wsrep_slave_threads/d; s/_/-/g' "$LS_ROOT/scripts/lib/init.cnf")
+$(init_settings "$i")
 loose-plugin-wsrep-provider=OFF
 wsrep-provider=$LS_WORK/provider.so
 wsrep-cluster-name=$CLUSTER

@@ -339,6 +339,6 @@ def rates():
 other = connect(2, None)
 run(other, f"SET wsrep_sync_wait = 15; {SCHEMA}")
 watcher = connect(1, None)
-run(watcher, "SET wsrep_sync_wait = 1; SELECT 1; USE a")
+run(watcher, "SET wsrep_sync_wait = 1; BEGIN; COMMIT; USE a")
 {"queries": queries, "bulks": bulks, "retries": retries, "replays": replays, "rates": rates}[part]()
 sys.exit(failures > 0)

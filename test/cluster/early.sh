@@ -4,6 +4,7 @@
 # One of these two comes before the servers start. hold_prepare leaves commit.early at its default.
 early_prepare() { NODE_OPTIONS="commit.early=yes;$NODE_OPTIONS" && hold_prepare; }
 hold_prepare() {
+    without_read_wait # such a read sees no row before the logs have it
     # shellcheck disable=SC2034 # for scripts/lib
     gcc -shared -fPIC -o "$LS_WORK/lag_sync.so" lag_sync.c && with_plugin && NODE_PRELOAD=$LS_WORK/lag_sync.so
 }

@@ -80,7 +80,7 @@ def main():
     for table in tables:
         setup.execute(f"CREATE OR REPLACE TABLE d.{table} {TABLES[table]}")
     for socket in sockets:
-        Connection(socket).execute("SET STATEMENT wsrep_sync_wait = 1 FOR SELECT 1")
+        Connection(socket).execute("SET STATEMENT wsrep_sync_wait = 15 FOR SELECT 1")
     end = time.monotonic() + float(seconds)
     threads = [threading.Thread(target=write, args=(number, socket, end))
                for number, socket in enumerate(sockets * int(clients))]

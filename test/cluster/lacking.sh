@@ -21,7 +21,7 @@ fails_for() {
 # all_synced NODE...: they are the members, and each has applied all commits so far.
 all_synced() {
     local i
-    for i; do sql "$i" "SET wsrep_sync_wait = 1; SELECT 1" >/dev/null && node_is_synced "$i" && cluster_has_size "$i" $# || return 1; done
+    for i; do sql "$i" "SET wsrep_sync_wait = 15; SELECT 1" >/dev/null && node_is_synced "$i" && cluster_has_size "$i" $# || return 1; done
 }
 # problem_is CODE LEVEL NODE...: `status` has this problem for just these nodes.
 problem_is() {

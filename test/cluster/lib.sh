@@ -137,6 +137,9 @@ node_options() { NODE_OPTIONS=${NODE_OPTIONS:+$NODE_OPTIONS;}$1; }
 # without_switch: a cluster that is bootstrapped from now on has cluster.transparent off. Other providers and releases ignore it.
 without_switch() { export LOCKSTEP_PROVIDER_OPTIONS=cluster.transparent=no; }
 
+# without_read_wait: the nodes prepared from now on lack wsrep_sync_wait=1, as those of Galera and of earlier releases do.
+without_read_wait() { READ_WAIT=no; }
+
 # ignoring_ddl_errors: the nodes prepared from now on have the server's own default, as in a cluster that came from Galera.
 ignoring_ddl_errors() { NODE_CNF+=$'\nwsrep-ignore-apply-errors=7'; }
 

@@ -3,6 +3,7 @@
 
 GALERA=/usr/lib/galera/libgalera_smm.so
 [ -r "$GALERA" ] || die "no $GALERA (scripts/install-deps installs it)"
+without_read_wait
 
 library_of() { if [ "$1" = galera ]; then echo "$GALERA"; else echo "$LS_WORK/provider.so"; fi; }
 use_galera() { sed -i "s#^wsrep-provider=.*#wsrep-provider=$GALERA#; s#log.key_file=[^;]*;##" "$(node_dir "$1")/my.cnf"; }

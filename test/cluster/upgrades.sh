@@ -4,6 +4,7 @@
 . "$(dirname "${BASH_SOURCE[0]}")/streams.sh"
 # shellcheck source=test/cluster/ctl.sh
 . "$(dirname "${BASH_SOURCE[0]}")/ctl.sh"
+without_read_wait
 
 # shellcheck disable=SC2034 # the tests read them
 {

@@ -51,6 +51,12 @@ wsrep_provider_options = {{ join ";" $options | quote }}
 ssl_key = /run/tls/tls.key
 ssl_cert = /run/tls/tls.crt
 ssl_ca = /run/tls/ca.crt
+wsrep_sync_wait = {{ ternary 0 1 (has "server.patches=no" $options) }}
+{{- $binlog := false }}
+{{- range $name, $value := $settings }}
+{{- if and (regexMatch "^log.bin$" $name) (not (kindIs "invalid" $value)) (ne (toJson $value) "false") }}{{ $binlog = true }}{{ end }}
+{{- end }}
+log_bin_trust_function_creators = {{ ternary "OFF" "ON" $binlog }}
 {{- /* The last line counts, so the names of values.yaml come before a user's other spelling of them. */}}
 {{- range $name := keys $settings | sortAlpha | concat (list "innodb_buffer_pool_size" "wsrep_slave_threads") | uniq }}
 {{- $value := index $settings $name }}

@@ -229,6 +229,23 @@ static void add_server_id(struct ls_ctl_buf *b, const struct ls_setup_member *m)
     }
 }
 
+/* What makes a node behave as a single server does, unless the operator has chosen. */
+static void add_single_server(struct ls_ctl_buf *b)
+{
+    LS_AUTO char *waits = ls_ctl_server_setting("wsrep-sync-wait");
+    LS_AUTO char *trusts = ls_ctl_server_setting("log-bin-trust-function-creators");
+    LS_AUTO char *binlog = ls_ctl_server_setting("log-bin");
+
+    if (waits == NULL) {
+        ls_ctl_buf_add(b, "\n# A read sees the commits of all nodes.\n" LINE, "wsrep_sync_wait",
+                       "1");
+    }
+    if (trusts == NULL && binlog == NULL) {
+        ls_ctl_buf_add(b, "\n# A trigger needs no SUPER, as on any server without log_bin.\n" LINE,
+                       "log_bin_trust_function_creators", "ON");
+    }
+}
+
 char *ls_setup_settings_text(const struct ls_setup_member *m, const char *peers, bool bootstraps)
 {
     LS_AUTO char *url = ls_ctl_format("gcomm://%s", peers);
@@ -248,6 +265,7 @@ char *ls_setup_settings_text(const struct ls_setup_member *m, const char *peers,
                    "InnoDB", "innodb_autoinc_lock_mode", "2", "wsrep_ignore_apply_errors", "3");
     ls_ctl_buf_add(&b, "\n# The write-set log makes commits durable.\n" LINE,
                    "innodb_flush_log_at_trx_commit", "0");
+    add_single_server(&b);
     if (!bootstraps) {
         add_server_id(&b, m);
     }

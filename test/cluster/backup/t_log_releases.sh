@@ -4,6 +4,7 @@
 # shellcheck source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
 profile_without log_key "the test sets the option itself"
+without_read_wait
 test_begin
 must "$LS_ROOT/scripts/build-release" e467087f
 must install -m 644 "$LS_ROOT/build/releases/e467087f/liblockstep.so" "$LS_WORK/old.so"

@@ -28,7 +28,7 @@ events() { sql "$1" "SELECT name, status FROM mysql.event WHERE db = 't' ORDER B
 must sql 1 "CREATE DATABASE t; USE t; CREATE TABLE times (id INT PRIMARY KEY, at TIMESTAMP);
     INSERT INTO times VALUES (1, '2026-01-01 12:00'), (2, '2026-07-01 12:00'), (3, '2026-03-08 01:59:59'), (4, '2026-03-08 03:00');
     CREATE EVENT runs ON SCHEDULE EVERY 1 DAY DO DO 1; CREATE EVENT rests ON SCHEDULE EVERY 1 DAY DISABLE DO DO 1"
-must sql 2 "SET wsrep_sync_wait = 1; SELECT 1" >/dev/null
+must sql 2 "SET wsrep_sync_wait = 15; SELECT 1" >/dev/null
 must backs_up 0 2
 must node_stop 2
 must sql 1 "USE t; ALTER TABLE times MODIFY at DATETIME; CREATE TABLE cold (id INT) ENGINE=ARCHIVE;

@@ -4,6 +4,7 @@
 . "$(dirname "$0")/doctor.sh"
 NODE_OPTIONS="read.mode=quorum" # for the check of causal reads
 ignoring_ddl_errors
+without_read_wait
 test_begin
 must with_plugin
 must cluster_start 2

@@ -4,6 +4,7 @@
 . "$(dirname "$0")/doctor.sh"
 profile_without binlog "only one node is to have a binary log"
 ignoring_ddl_errors
+without_read_wait
 test_begin
 must with_plugin
 must cluster_prepare 2

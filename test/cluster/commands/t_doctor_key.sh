@@ -15,7 +15,7 @@ utf8() { client 1 --default-character-set=utf8mb4 "$@"; }
 crossed() {
     must is_silent session a "BEGIN; INSERT INTO $1 VALUES $2"
     must utf8 -e "SET time_zone = '+00:00', sql_mode = ''; INSERT INTO $1 VALUES $3"
-    must sql 2 "SET wsrep_sync_wait = 1; SELECT 1" >/dev/null
+    must sql 2 "SET wsrep_sync_wait = 15; SELECT 1" >/dev/null
     must is_silent session a COMMIT
 }
 add_key() { ctl_exits 0 2 doctor --key-sql "$1" && client 1 <"$LS_WORK/ctl.out"; }

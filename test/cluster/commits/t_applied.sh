@@ -1,6 +1,7 @@
 # ack.level=applied: what was committed on one server is read on every other at once, without
 # wsrep_sync_wait. One that cannot apply holds commits up for a moment only.
 . "$(dirname "$0")/lib.sh"
+without_read_wait
 test_begin
 must cluster_start 3
 must keys_table 1 t.k

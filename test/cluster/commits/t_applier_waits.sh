@@ -5,6 +5,7 @@
 # shellcheck source=scripts/lib/session.sh
 . "$(dirname "$0")/../../scripts/lib/session.sh"
 NODE_CNF="innodb-flush-log-at-trx-commit=1"
+without_read_wait
 test_begin
 must with_plugin
 must cluster_start 2

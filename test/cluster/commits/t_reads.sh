@@ -1,6 +1,7 @@
-# What a read sees by default, with wsrep_sync_wait and with wsrep_dirty_reads: on a node that lags, and on one without quorum.
+# What a read sees without wsrep_sync_wait, with it and with wsrep_dirty_reads: on a node that lags, and on one without quorum.
 # shellcheck shell=bash source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
+without_read_wait
 test_begin
 NODE_OPTIONS="read.mode=quorum;"
 must cluster_start 2
@@ -12,7 +13,7 @@ causal_read="SET wsrep_sync_wait=1; SELECT v FROM t.r"
 for name in gate reader; do must session_open $name 2; done
 expect_silent "node2 is held back" session gate "LOCK TABLES t.gate READ"
 must sql 1 "INSERT INTO t.gate VALUES (1); UPDATE t.r SET v = 1"
-expect_same "by default it shows what it has applied" 0 "$(sql 2 "SELECT v FROM t.r")"
+expect_same "without the wait it shows what it has applied" 0 "$(sql 2 "SELECT v FROM t.r")"
 session_send reader "$causal_read"
 is_waiting() { [ "$(sql 2 "SELECT COUNT(*) FROM information_schema.PROCESSLIST WHERE INFO = 'SELECT v FROM t.r'")" = 1 ]; }
 expect "a read with wsrep_sync_wait waits" wait_until 20 is_waiting
@@ -36,6 +37,6 @@ for i in 1 2; do must node_wait "$i"; done
 node_kill 1
 must wait_until 60 not_primary 2
 expect "without quorum it is refused" refused 1047 2 "$causal_read"
-expect "as is a default read" refused 1047 2 "SELECT v FROM t.r"
+expect "as is a read without the wait" refused 1047 2 "SELECT v FROM t.r"
 expect_same "wsrep_dirty_reads shows the local data" 1 "$(sql 2 "SET wsrep_dirty_reads=ON; SELECT v FROM t.r")"
 expect "and allows no write" refused 1047 2 "SET wsrep_dirty_reads=ON; UPDATE t.r SET v = 2"

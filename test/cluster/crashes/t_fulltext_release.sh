@@ -3,6 +3,7 @@
 . "$(dirname "$0")/lib.sh"
 NODE_CNF="innodb-flush-log-at-trx-commit=1"
 release=7bb769e1
+without_read_wait
 test_begin
 must "$LS_ROOT/scripts/build-release" $release
 must install -m 644 "$LS_ROOT/build/releases/$release/liblockstep.so" "$LS_WORK/$release.so"

@@ -4,6 +4,7 @@
 # shellcheck source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
 profile_without log_key "the old release has no such option"
+without_read_wait
 test_begin
 need logrotate
 rows=0

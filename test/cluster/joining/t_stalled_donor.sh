@@ -8,7 +8,7 @@ must cluster_start_with_tmpdirs
 must sql 1 "CREATE DATABASE t; CREATE TABLE t.b (id INT PRIMARY KEY, b LONGBLOB)"
 must tables_equal "1 2 3" t.b
 must sql 1 "CREATE USER local@localhost$IDENTIFIED; GRANT ALL ON *.* TO local@localhost"
-must sql 2 "SET wsrep_sync_wait=1; SELECT 1; SET wsrep_on=OFF; ALTER USER local@localhost ACCOUNT LOCK" >/dev/null
+must sql 2 "SET wsrep_sync_wait=15; SELECT 1; SET wsrep_on=OFF; ALTER USER local@localhost ACCOUNT LOCK" >/dev/null
 
 # status_exits CODE: on node1, with an account that node2 refuses.
 status_exits() { ctl_exits "$1" 1 status --json --user=local; }

@@ -7,6 +7,7 @@
 . "$(dirname "$0")/setup.sh"
 . "$(dirname "$0")/hosts.sh"
 . "$(dirname "$0")/trust.sh"
+without_read_wait
 test_begin
 must "$LS_ROOT/scripts/build-release" 983d4120
 must cp -r "$LS_ROOT/build/releases/983d4120" "$LS_WORK/old"

@@ -4,6 +4,7 @@
 # shellcheck source=test/cluster/start.sh
 . "$(dirname "$0")/start.sh"
 profile_without log_key "both providers get the same options, and Galera refuses this one"
+without_read_wait
 test_begin
 galera=--wsrep-provider=/usr/lib/galera/libgalera_smm.so
 must cluster_start 2

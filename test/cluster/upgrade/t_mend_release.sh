@@ -6,6 +6,7 @@
 . "$(dirname "$0")/discarded.sh"
 NODE_OPTIONS+="ddl.build_min_size=0;"
 release=7bb769e1
+without_read_wait
 test_begin
 must "$LS_ROOT/scripts/build-release" $release
 must install -m 644 "$LS_ROOT/build/releases/$release/liblockstep.so" "$LS_WORK/$release.so"

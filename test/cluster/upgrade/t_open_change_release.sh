@@ -6,6 +6,7 @@
 . "$(dirname "$0")/ctl.sh"
 # shellcheck source=test/cluster/alter.sh
 . "$(dirname "$0")/alter.sh"
+without_read_wait
 test_begin
 for commit in 983d4120 e467087f; do
     must "$LS_ROOT/scripts/build-release" $commit

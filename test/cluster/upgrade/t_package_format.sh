@@ -6,6 +6,7 @@
 . "$(dirname "$0")/ctl.sh"
 profile_without log_key "the oldest release has no such option"
 script=$LS_ROOT/debian/lockstep.preinst
+without_read_wait
 test_begin
 expect_same "the script has the lowest format of the source" \
     "$(awk '$2 == "LS_RECORD_FORMAT_LOWEST" { print $3 }' "$LS_ROOT/gcomm/core/config.h")" "$(grep -oP '^LOWEST=\K\d+' "$script")"

@@ -8,6 +8,7 @@
 #include "plugin/ctl/cluster/login.h"
 #include "plugin/ctl/cmd/init/schema.h"
 #include "plugin/ctl/host/arbitrator.h"
+#include "plugin/ctl/host/causal_reads.h"
 #include "plugin/ctl/host/former_cluster.h"
 #include "plugin/ctl/host/node_files.h"
 #include "plugin/ctl/host/node_options.h"
@@ -113,6 +114,7 @@ static enum ls_ctl_exit finish(struct ls_ctl_node *n, const struct ls_setup_memb
     n->timeout_us = 0;
     rc = rc != LS_OK ? rc : ls_local_server_verify(n, m, &err);
     const bool is_refused = rc == LS_OK && make_transparent(n, &refusal) != LS_OK;
+    rc = rc != LS_OK ? rc : ls_setup_causal_reads_settle(n, &err);
     rc = rc != LS_OK ? rc : ls_local_server_add_sst_account(n, &err);
     rc = rc != LS_OK ? rc : ls_ctl_admin_create(n, NULL, &admin, &err);
     rc = rc != LS_OK ? rc : ls_setup_settings_end_bootstrap(&err);

@@ -1,0 +1,97 @@
+"""causal_reads.py SOCKET SOCKET: commits on the first server, keeps the second from applying that, and reads there.
+
+It prints each statement that misses the commit, or that waits without need."""
+import sys
+import time
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
+
+sys.dont_write_bytecode = True
+sys.path.insert(0, str(Path(__file__).resolve().parent.parent / "bench"))
+from sqlclient import LIBRARY, Connection, SqlError  # noqa: E402
+
+RESET = "a reset of the connection"
+READ = "SELECT v FROM t.r"
+writer, gate, watcher = Connection(sys.argv[1]), Connection(sys.argv[2]), Connection(sys.argv[2])
+pool = ThreadPoolExecutor(1)
+
+
+def run(link, statements):
+    """Returns the first value of the last result, or the first error."""
+    rows = []
+    try:
+        for statement in statements:
+            if statement == RESET:
+                assert LIBRARY.mysql_reset_connection(link.handle) == 0
+            else:
+                rows = link.execute(statement) or rows
+    except SqlError as error:
+        return f"error {error}"
+    return rows[0][0] if rows else None
+
+
+def hold_back():
+    """Returns a new value, which the second server cannot apply until the gate is unlocked."""
+    gate.execute("LOCK TABLES t.gate READ")
+    return run(writer, ["BEGIN", "INSERT INTO t.gate VALUES ()", "UPDATE t.r SET v = v + 1", READ, "COMMIT"])
+
+
+def waits_begun():
+    return int(watcher.execute("SHOW GLOBAL STATUS LIKE 'wsrep_causal_reads'")[0][1])
+
+
+def report(statements, found, wanted):
+    if found != wanted:
+        print(f"{'; '.join(statements)}: {found}, not {wanted}")
+
+
+def sees(*statements, before=()):
+    link = Connection(sys.argv[2])
+    run(link, before)
+    value, begun = hold_back(), waits_begun()
+    answer = pool.submit(run, link, statements)
+    while not answer.done() and waits_begun() == begun:
+        time.sleep(0.01)
+    gate.execute("UNLOCK TABLES")
+    report([*before, *statements], answer.result(), value)
+    link.close()
+
+
+def never_waits(*statements, before=(), hold=hold_back):
+    link = Connection(sys.argv[2])
+    run(link, before)
+    hold()
+    begun = waits_begun()
+    for statement in statements:
+        report([*before, statement], (run(link, [statement]), waits_begun() - begun), ("1", 0))
+    gate.execute("UNLOCK TABLES")
+    link.close()
+
+
+def write():
+    writer.execute("UPDATE t.r SET v = v + 1")
+
+
+never_waits("SELECT 1", "SELECT @@autocommit", "SELECT COUNT(*) > 0 FROM information_schema.PROCESSLIST",
+            "SELECT COUNT(*) > 0 FROM (SELECT 1 FROM INFORMATION_SCHEMA.TABLES WHERE TABLE_SCHEMA = 't') d",
+            "SELECT COUNT(*) >= 0 FROM performance_schema.threads", "EXECUTE IMMEDIATE 'SELECT 1'",
+            "WITH c AS (SELECT 1 AS n) SELECT n FROM c", before=["USE t"])
+for lock in ["LOCK TABLES t.r READ"], ["FLUSH TABLES WITH READ LOCK"], ["BACKUP STAGE START", "BACKUP STAGE BLOCK_COMMIT"]:
+    never_waits("SELECT COUNT(*) FROM t.r", before=lock, hold=write)
+
+sees(READ)
+sees("SELECT t.f()")
+sees("SELECT v FROM t.w")
+sees(f"SELECT ({READ}) FROM information_schema.ENGINES LIMIT 1")
+sees(f"WITH c AS ({READ}) SELECT v FROM c", before=["USE t"])
+sees(f"BEGIN NOT ATOMIC SELECT 1 INTO @one; {READ} INTO @v; END", "SELECT @v")
+sees("SELECT 1", READ, before=["SET autocommit = 0"])
+sees("SET wsrep_sync_wait = 15", "SELECT 1", "SET wsrep_sync_wait = 0", READ)
+for mode in "READ", "READ LOCAL", "WRITE":
+    for start in [], ["SET autocommit = 0"], ["BEGIN"], ["BEGIN", "SELECT 1 FROM t.own"]:
+        sees(f"LOCK TABLES t.r {mode}", READ, before=start)
+
+for first in [], ["SET NAMES utf8mb4"], ["SELECT 1"], ["BEGIN"], ["SET autocommit = 0"], ["LOCK TABLES t.r READ"]:
+    sees(RESET, *first, READ)
+sees(RESET, "START TRANSACTION READ ONLY", "SELECT 1", READ)
+sees(READ, before=[RESET, READ])
