@@ -3,6 +3,7 @@
 #include "plugin/provider/node/fulltext.h"
 
 #include "plugin/provider/mariadb/server/schema/changed_tables.h"
+#include "plugin/provider/mariadb/server/schema/fulltext_ids.h"
 #include "plugin/provider/mariadb/server/schema/fulltext_tables.h"
 
 #include "wsrep/base/alloc.h"
@@ -154,6 +155,7 @@ void ls_fulltext_open(const char *dir)
     char *text, *end;
     size_t size;
 
+    ls_fulltext_ids_free_up();
     ls_mutex_lock(&updating);
     snprintf(state.path, sizeof(state.path), "%s/lockstep-fulltext.dat", dir);
     if (ls_file_read_small(state.path, FILE_MAX, &text, &size, &err) == LS_OK) {

@@ -27,6 +27,7 @@ static void pass_row(void *ctx, const struct ls_own_row *row)
     if (row->count == 3 && row->values[0] != NULL && row->values[1] != NULL) {
         const struct ls_fulltext_table table = {.id = strtoull(row->values[0], NULL, 10),
                                                 .name = ls_foreign_keys_name(row->values[1]),
+                                                .path = row->values[1],
                                                 .quoted =
                                                     row->values[row->values[2] != NULL ? 2 : 1]};
         c->fn(c->ctx, &table);

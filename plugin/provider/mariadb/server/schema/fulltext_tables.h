@@ -7,6 +7,7 @@
 struct ls_fulltext_table {
     uint64_t id;        /* InnoDB's, which changes when the table is rebuilt */
     uint64_t name;      /* as in struct ls_table_traits */
+    const char *path;   /* as in frm_file.h */
     const char *quoted; /* `schema`.`table` in UTF-8 */
 };
 
