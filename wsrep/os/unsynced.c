@@ -223,6 +223,24 @@ static const char *path_of(const struct ls_unsynced *u, int watch)
     return watch == u->top_watch ? u->dir : NULL;
 }
 
+void ls_unsynced_renew(struct ls_unsynced *u, const char *name)
+{
+    char *path = join(u->dir, name);
+    int watch;
+
+    ls_mutex_lock(&u->sync_lock);
+    const bool is_missed =
+        !u->blind && ls_watch_add(u->queue, path, LS_WATCH_WRITES, &watch, NULL) != LS_E_NOTFOUND &&
+        (watch < 0 || path_of(u, watch) == NULL);
+    if (is_missed) {
+        ls_mutex_lock(&u->pending_lock);
+        add(&u->pending, u->top_watch, name, true);
+        ls_mutex_unlock(&u->pending_lock);
+    }
+    ls_mutex_unlock(&u->sync_lock);
+    free(path);
+}
+
 /* ---- syncing; sync_lock is held ---- */
 
 /* What was renamed meanwhile is in the next list, under its new name. */

@@ -21,6 +21,9 @@ enum ls_unsynced_scope {
 struct ls_unsynced *ls_unsynced_watch(const char *dir, bool (*skips)(const char *name));
 void ls_unsynced_end(struct ls_unsynced *u);
 
+/* Makes sure of the watch on a subdirectory that is about to be written. A mount or a link can have
+ * led away from it without any report. The next sync then covers all files there. */
+void ls_unsynced_renew(struct ls_unsynced *u, const char *name);
 /* Empties the kernel's queue, whose overflow would leave a gap. It never waits for a disk. */
 void ls_unsynced_collect(struct ls_unsynced *u);
 /* After an error other than LS_E_NOFILES all later calls return it too, because the kernel may have

@@ -6,6 +6,7 @@
 #include "plugin/provider/apply/cache_space.h"
 #include "plugin/provider/apply/context.h"
 #include "plugin/provider/apply/durability.h"
+#include "plugin/provider/apply/leftover_table.h"
 #include "plugin/provider/apply/other_engines.h"
 #include "plugin/provider/apply/progress.h"
 #include "plugin/provider/apply/reapply.h"
@@ -388,6 +389,9 @@ static bool call_server(struct ls_provider *p, void *recv_ctx, const struct ls_i
                                          exit_loop};
     bool ok = present_or_build(p, &call, r);
     ls_node_binlog_apply_end();
+    if (has_rows && (flags & LS_WS_PA_UNSAFE) != 0) {
+        ls_leftover_table_note(r->rows);
+    }
     ls_cache_space_release(has_rows ? r->rows.len : 0);
     if (isolated) {
         ls_remote_toi_end(p, &r->toi, r->voted);

@@ -3,6 +3,7 @@
 
 #include "plugin/binlog/ctas.h"
 #include "plugin/binlog/events.h"
+#include "plugin/provider/mariadb/server/schema/changed_tables.h"
 #include "plugin/provider/mariadb/server/sql/local_sql.h"
 #include "plugin/sql/rewrite.h"
 #include "plugin/sql/statement.h"
@@ -44,4 +45,13 @@ bool ls_leftover_table_drop(struct ls_piece events)
     *at++ = '.';
     *ls_sql_quote(at, name.table, strlen(name.table)) = '\0';
     return ls_local_sql_ask(text, LS_PATIENT, NULL, NULL) == 0;
+}
+
+void ls_leftover_table_note(struct ls_piece events)
+{
+    struct ls_table_name name;
+
+    if (ls_ctas_is_in(events.data, events.len) && find_name(events, &name)) {
+        ls_changed_tables_note_named(name.db, name.table);
+    }
 }

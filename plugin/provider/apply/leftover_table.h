@@ -1,5 +1,5 @@
-/* Drops the table of a CREATE TABLE ... SELECT that no node could apply. The server keeps it after
- * a failure of its rows, and each node may have come to another point. */
+/* Looks after the table that an applied CREATE TABLE ... SELECT has left. It is dropped if no node
+ * could apply the rows: the server keeps it, and each node may have come to another point. */
 #ifndef LS_PROVIDER_APPLY_LEFTOVER_TABLE_H
 #define LS_PROVIDER_APPLY_LEFTOVER_TABLE_H
 
@@ -10,5 +10,9 @@
 /* Drops the table that these events create, if any, on this node only. Returns false if it may
  * still be there. Call it after their rollback, and before their seqno passes. */
 bool ls_leftover_table_drop(struct ls_piece events);
+
+/* Notes the table that these events create, if any, as changed (changed_tables.h). Call it once
+ * they are applied. */
+void ls_leftover_table_note(struct ls_piece events);
 
 #endif

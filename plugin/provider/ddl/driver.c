@@ -16,6 +16,8 @@
 #include "plugin/provider/mariadb/formats/summary.h"
 #include "plugin/provider/mariadb/server/abi/server.h"
 #include "plugin/provider/mariadb/server/applier/apply_failure.h"
+#include "plugin/provider/mariadb/server/durability/data_files.h"
+#include "plugin/provider/mariadb/server/schema/changed_tables.h"
 #include "plugin/provider/mariadb/server/schema/table_cache.h"
 #include "plugin/provider/node/fatal.h"
 #include "plugin/provider/node/node.h"
@@ -321,8 +323,19 @@ void ls_ddl_run_prepare(struct ls_provider *p, struct ls_ddl_run *r, bool compar
     }
 }
 
+static void expect_files(void *ctx, const char *schema, const char *table)
+{
+    ls_data_files_expect(schema);
+}
+
+static void note_table(void *ctx, const char *schema, const char *table)
+{
+    ls_changed_tables_note_named(schema, table);
+}
+
 void ls_ddl_run_begin(struct ls_provider *p, const struct ls_ddl_run *r)
 {
+    (void)ls_note_each(r->note.ptr, r->note.len, expect_files, NULL);
     ls_apply_failure_reset();
     ls_open_creations_watch();
     ls_event_mutex_begin_statement(r->seqno, r->events.ptr, r->events.len);
@@ -419,6 +432,7 @@ enum ls_ddl_next ls_ddl_run_end(struct ls_provider *p, struct ls_ddl_run *r,
     struct ls_ddl_event end = {.type = LS_DDL_END, .ending = *e};
 
     end.ending.unsure |= may_have_failed;
+    (void)ls_note_each(r->note.ptr, r->note.len, note_table, NULL);
     ls_table_cache_end_statement();
     ls_sorted_end_statement();
     ls_event_mutex_end_statement();

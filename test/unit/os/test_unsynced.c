@@ -131,6 +131,20 @@ static void test_too_many_changes(void **state)
     expect_synced(LS_UNSYNCED_CLOSED, "/e/t;");
 }
 
+static void test_a_link_whose_target_comes_later(void **state)
+{
+    assert_int_equal(symlink("d/far", "late"), 0);
+    expect_synced(LS_UNSYNCED_CLOSED, "");
+    assert_int_equal(mkdir("d/far", 0700), 0);
+    expect_synced(LS_UNSYNCED_WRITTEN, "/d;");
+    ls_unsynced_renew(files, "late");
+    close(write_file("late/t.par"));
+    expect_synced(LS_UNSYNCED_CLOSED, "/d/far/t.par;/d/far;/d/far/t.par;");
+    ls_unsynced_renew(files, "late");
+    ls_unsynced_renew(files, "missing");
+    expect_synced(LS_UNSYNCED_CLOSED, "");
+}
+
 static void test_without_inotify(void **state)
 {
     struct rlimit usual;
@@ -162,6 +176,7 @@ int main(void)
         cmocka_unit_test_setup_teardown(test_written_files, begin, end),
         cmocka_unit_test_setup_teardown(test_new_directories, begin, end),
         cmocka_unit_test_setup_teardown(test_too_many_changes, begin, end),
+        cmocka_unit_test_setup_teardown(test_a_link_whose_target_comes_later, begin, end),
         cmocka_unit_test_setup_teardown(test_without_inotify, begin, end),
         cmocka_unit_test_setup_teardown(test_an_error_stays, begin, end),
     };

@@ -2,8 +2,10 @@
 #include "plugin/provider/mariadb/server/durability/data_files.h"
 
 #include "plugin/provider/mariadb/server/abi/server.h"
+#include "plugin/provider/mariadb/server/schema/file_names.h"
 #include "plugin/provider/mariadb/server/session/session.h"
 
+#include <limits.h>
 #include <stdatomic.h>
 #include <string.h>
 
@@ -33,6 +35,16 @@ void ls_data_files_watch(const char *data_dir)
     if (ls_server_has_tables() && atomic_load(&files) == NULL) {
         sync_frm = ls_session_sync_frm();
         atomic_store(&files, ls_unsynced_watch(data_dir, server_syncs));
+    }
+}
+
+void ls_data_files_expect(const char *schema)
+{
+    struct ls_unsynced *u = atomic_load(&files);
+    char name[NAME_MAX + 1];
+
+    if (u != NULL && schema[0] != '\0' && ls_file_name_encode(schema, name, sizeof(name))) {
+        ls_unsynced_renew(u, name);
     }
 }
 

@@ -10,6 +10,8 @@
  * unsynced. The watch lasts as long as the process; before it, and
  * in a process that is no server, the other calls do nothing. */
 void ls_data_files_watch(const char *data_dir);
+/* Before DDL in this schema. */
+void ls_data_files_expect(const char *schema);
 /* At least a few times a second. */
 void ls_data_files_collect(void);
 /* At each sync of the server. Its DDL log orders the steps of a statement, and recovery takes a

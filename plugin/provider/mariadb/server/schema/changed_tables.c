@@ -1,6 +1,7 @@
 /* Watches the data directory for schemas, and each schema's directory for .frm files. */
 #include "plugin/provider/mariadb/server/schema/changed_tables.h"
 
+#include "plugin/provider/mariadb/server/abi/server.h"
 #include "plugin/provider/mariadb/server/abi/symbols.h"
 #include "plugin/provider/mariadb/server/schema/frm_file.h"
 #include "plugin/provider/mariadb/server/session/session.h"
@@ -18,11 +19,18 @@
 #include <string.h>
 
 #define TABLES_MAX 1024
+#define SPARE_STAMPS_MAX 64
+#define STAMPS_MAX ((size_t)1 << 20)
 #define EXTENSION ".frm"
 
 struct schema {
     int directory;
     char *name; /* of the directory */
+};
+
+struct stamp {
+    uint64_t table; /* the hash of its path, which is never 0 */
+    uint64_t value;
 };
 
 static _Atomic uint64_t generation;
@@ -36,6 +44,8 @@ static struct {
     struct schema *schemas; /* sorted by directory; links can give one several names */
     size_t schema_count;
     struct ls_table_changes changes;
+    struct stamp *stamps; /* a hash table */
+    size_t stamp_count, stamp_capacity;
 } state;
 
 /* ---- sets ---- */
@@ -88,6 +98,55 @@ void ls_table_changes_free(struct ls_table_changes *changes)
 {
     ls_table_set_free(&changes->tables);
     ls_table_set_free(&changes->schemas);
+}
+
+/* ---- stamps ---- */
+
+static struct stamp *slot_of(uint64_t table)
+{
+    size_t i = table % state.stamp_capacity;
+
+    while (state.stamps[i].table != 0 && state.stamps[i].table != table) {
+        i = (i + 1) % state.stamp_capacity;
+    }
+    return &state.stamps[i];
+}
+
+/* Forgets the tables that are gone, and all if they are too many. That only costs new readings. */
+static void make_space_for_stamp(void)
+{
+    struct stamp *old = state.stamps;
+    const size_t slots = state.stamp_capacity;
+    size_t kept = 0;
+
+    for (size_t i = 0; i < slots && state.stamp_count < STAMPS_MAX; i++) {
+        if (old[i].value != LS_FRM_NO_STAMP) {
+            old[kept++] = old[i];
+        }
+    }
+    state.stamp_count = kept;
+    state.stamp_capacity = SPARE_STAMPS_MAX + 4 * kept;
+    state.stamps = ls_alloc_array(state.stamp_capacity, sizeof(*state.stamps));
+    for (size_t i = 0; i < kept; i++) {
+        *slot_of(old[i].table) = old[i];
+    }
+    free(old);
+}
+
+/* Returns whether the table had another stamp, or none. */
+static bool replace_stamp(const char *path, uint64_t value)
+{
+    const struct stamp stamp = {ls_hash64(path, strlen(path)) | UINT64_C(1) << 63, value};
+
+    if (2 * state.stamp_count >= state.stamp_capacity) {
+        make_space_for_stamp();
+    }
+    struct stamp *slot = slot_of(stamp.table);
+    const bool differs = slot->table == 0 || slot->value != value;
+
+    state.stamp_count += slot->table == 0;
+    *slot = stamp;
+    return differs;
 }
 
 /* ---- the watch ---- */
@@ -170,7 +229,18 @@ static void give_up(const struct ls_error *err)
     note_all();
 }
 
-/* Returns whether it is watched now. A new directory may have got tables already. */
+static bool has_schema(int directory, const char *name)
+{
+    size_t i = first_schema(directory);
+
+    while (i < state.schema_count && state.schemas[i].directory == directory &&
+           strcmp(state.schemas[i].name, name) != 0) {
+        i++;
+    }
+    return i < state.schema_count && state.schemas[i].directory == directory;
+}
+
+/* Returns whether it has got a watch that it lacked. A new directory may have tables already. */
 static bool watch_schema(const char *name, bool is_new)
 {
     struct ls_error err = {0};
@@ -181,10 +251,10 @@ static bool watch_schema(const char *name, bool is_new)
     snprintf(path, sizeof(path), "%s/%s", ls_symbols.data_dir, name);
     const enum ls_rc rc =
         ls_watch_add(atomic_load(&queue), path, LS_WATCH_OWN_MOVE, &directory, &err);
-    if (rc != LS_OK) {
-        if (rc != LS_E_NOTFOUND) {
-            give_up(&err);
-        }
+    if (rc != LS_OK && rc != LS_E_NOTFOUND) {
+        give_up(&err);
+    }
+    if (rc != LS_OK || has_schema(directory, name)) {
         return false;
     }
     add_schema(directory, name);
@@ -198,12 +268,18 @@ static bool watch_schema(const char *name, bool is_new)
     return true;
 }
 
-static void watch_all(void)
+static void renew_watch(const char *name)
+{
+    if (atomic_load(&is_watching) && watch_schema(name, false)) {
+        note_all();
+    }
+}
+
+static void renew_watches(void)
 {
     struct ls_error err = {0};
     struct ls_file_list entries = {0};
 
-    forget_schemas();
     if (ls_watch_add(atomic_load(&queue), ls_symbols.data_dir, LS_WATCH_OWN_MOVE, &state.root,
                      &err) != LS_OK ||
         ls_file_list_dir(ls_symbols.data_dir, "", "", &entries, &err) != LS_OK) {
@@ -211,11 +287,10 @@ static void watch_all(void)
     }
     for (size_t i = 0; i < entries.count; i++) {
         if (entries.names[i][0] != '.') { /* the server encodes a schema's dot */
-            (void)watch_schema(entries.names[i], false);
+            renew_watch(entries.names[i]);
         }
     }
     ls_file_list_free(&entries);
-    note_all();
 }
 
 static void note_event(void *ctx, int directory, enum ls_watch_event event, const char *name,
@@ -265,7 +340,9 @@ static void catch_up(void)
         ls_watch_read(atomic_load(&queue), note_event, NULL);
         if (state.has_lost_events) {
             state.has_lost_events = false;
-            watch_all();
+            forget_schemas();
+            renew_watches();
+            note_all();
         }
     } else if (!atomic_load(&follows_syncs)) {
         note_all();
@@ -295,15 +372,48 @@ struct ls_table_changes ls_changed_tables_take(void)
     return changes;
 }
 
+/* A CREATE TABLE ... SELECT notes its own table, which is still locked. */
+void ls_changed_tables_note_stamp(const char *path, uint64_t stamp)
+{
+    char schema[LS_FRM_PATH_SIZE];
+
+    ls_mutex_lock(&lock);
+    if (replace_stamp(path, stamp)) {
+        catch_up();
+        snprintf(schema, sizeof(schema), "%.*s", (int)strcspn(path, "/"), path);
+        renew_watch(schema);
+        if (!ls_table_set_has(&state.changes.tables, path)) {
+            note_in(&state.changes.tables, path, stamp != LS_FRM_NO_STAMP);
+        }
+    }
+    ls_mutex_unlock(&lock);
+}
+
+void ls_changed_tables_note_named(const char *schema, const char *table)
+{
+    char path[LS_FRM_PATH_SIZE];
+
+    if (table[0] != '\0' && ls_frm_path(schema, table, path)) {
+        ls_changed_tables_note_stamp(path, ls_frm_read_stamp(path));
+    }
+}
+
 /* This also keeps the kernel's queue short while no transaction asks. */
-void ls_changed_tables_note_ddl(void)
+static void note_ddl(bool is_named)
 {
     ls_mutex_lock(&lock);
     catch_up();
     if (!atomic_load(&is_watching)) {
         note_all();
+    } else if (!is_named) {
+        renew_watches();
     }
     ls_mutex_unlock(&lock);
+}
+
+void ls_changed_tables_note_ddl(void)
+{
+    note_ddl(true);
 }
 
 void ls_changed_tables_follow_syncs(void)
@@ -322,7 +432,7 @@ void ls_changed_tables_note_sync(void)
     case LS_COMMAND_RENAME_TABLE:
     case LS_COMMAND_MAINTAIN:
     case LS_COMMAND_PLAIN:
-        ls_changed_tables_note_ddl();
+        note_ddl(ls_symbols.replicates != NULL && ls_symbols.replicates(ls_server_connection()));
         break;
     default:
         break;
@@ -336,6 +446,7 @@ void ls_changed_tables_stop(void)
     ls_file_close(atomic_exchange(&queue, -1));
     forget_schemas();
     free(state.schemas);
+    free(state.stamps);
     ls_table_changes_free(&state.changes);
     memset(&state, 0, sizeof(state));
     ls_mutex_unlock(&lock);

@@ -1,9 +1,12 @@
 /* Finds out which tables DDL has changed, whether it was replicated or not.
  *
- * A statement that creates, alters, renames or drops a table creates, renames or removes its .frm
- * file before it unlocks the table. The kernel reports that (wsrep/os/watch.h), so no statement is
- * parsed, and one that changes nothing costs nothing. Where the reports are missing or too many,
- * any table may have changed. */
+ * Each CREATE and ALTER gives the table's .frm file a new random id. A table counts as changed
+ * whenever that file is not the one that was last noted: when a transaction uses the table, and
+ * when a replicated statement has named it.
+ *
+ * The kernel's reports (wsrep/os/watch.h) add the tables of other DDL, and come sooner. Their
+ * absence proves nothing, since a mount or a link can lead away from a watch. So the watches are
+ * renewed after DDL, and where one was missing, any table may have changed. */
 #ifndef LS_PROVIDER_MARIADB_SERVER_SCHEMA_CHANGED_TABLES_H
 #define LS_PROVIDER_MARIADB_SERVER_SCHEMA_CHANGED_TABLES_H
 
@@ -44,6 +47,11 @@ uint64_t ls_changed_tables_generation(void);
 struct ls_table_changes ls_changed_tables_take(void);
 void ls_table_changes_free(struct ls_table_changes *changes);
 
+/* Notes the table as changed, unless its file has the stamp (frm_file.h) that was last noted. */
+void ls_changed_tables_note_stamp(const char *path, uint64_t stamp);
+/* Reads the table's file, and notes its stamp. Call it after a replicated statement that names the
+ * table. */
+void ls_changed_tables_note_named(const char *schema, const char *table);
 /* Notes a step of a statement that may change tables. Without a watch, all count as changed. */
 void ls_changed_tables_note_ddl(void);
 /* Declares that ls_changed_tables_note_sync() follows each sync of the server from now on. Without

@@ -49,18 +49,24 @@ bool ls_frm_names(const char *path, char schema[LS_IDENTIFIER_SIZE], char table[
 }
 
 /* Returns the bytes for free(), or NULL. */
-static char *load(const char *path, size_t *size)
+static char *load_with(const char *path, const char *extension, size_t *size)
 {
     const char *data_dir = ls_symbols.data_dir;
     struct ls_error err = {0};
     char whole[PATH_MAX], *bytes;
 
     if (data_dir == NULL ||
-        snprintf(whole, sizeof(whole), "%s/%s.frm", data_dir, path) >= (int)sizeof(whole) ||
+        snprintf(whole, sizeof(whole), "%s/%s.%s", data_dir, path, extension) >=
+            (int)sizeof(whole) ||
         ls_file_read_small(whole, FILE_MAX, &bytes, size, &err) != LS_OK) {
         return NULL;
     }
     return bytes;
+}
+
+static char *load(const char *path, size_t *size)
+{
+    return load_with(path, "frm", size);
 }
 
 bool ls_frm_read_path(const char *path, unsigned index_number, struct ls_frm *out)
@@ -71,6 +77,33 @@ bool ls_frm_read_path(const char *path, unsigned index_number, struct ls_frm *ou
 
     free(bytes);
     return ok;
+}
+
+static uint64_t stamp_of(const char *bytes, size_t size)
+{
+    return bytes != NULL ? ls_hash64(bytes, size) | 1 : LS_FRM_NO_STAMP;
+}
+
+bool ls_frm_read_stamped(const char *path, unsigned index_number, struct ls_frm *out,
+                         uint64_t *stamp)
+{
+    size_t size = 0;
+    char *bytes = load(path, &size);
+    const bool ok = bytes != NULL && ls_frm_parse(bytes, size, index_number, out);
+
+    *stamp = stamp_of(bytes, size);
+    free(bytes);
+    return ok;
+}
+
+uint64_t ls_frm_read_stamp(const char *path)
+{
+    size_t size = 0;
+    char *bytes = load(path, &size);
+    const uint64_t stamp = stamp_of(bytes, size);
+
+    free(bytes);
+    return stamp;
 }
 
 bool ls_frm_read(const char *schema, const char *table, unsigned index_number, struct ls_frm *out)
@@ -130,6 +163,45 @@ bool ls_frm_has_file(const char *schema, const char *table, const char *extensio
            snprintf(whole, sizeof(whole), "%s/%s.%s", ls_symbols.data_dir, path, extension) <
                (int)sizeof(whole) &&
            ls_file_exists(whole);
+}
+
+bool ls_frm_is_unreadable(const char *schema, const char *table)
+{
+    char path[LS_FRM_PATH_SIZE], whole[PATH_MAX];
+    int fd = -1;
+
+    if (!ls_frm_has_file(schema, table, "frm") || !ls_frm_path(schema, table, path)) {
+        return false;
+    }
+    snprintf(whole, sizeof(whole), "%s/%s.frm", ls_symbols.data_dir, path);
+    const enum ls_rc rc = ls_file_open(whole, LS_FILE_READ, &fd, NULL);
+    ls_file_close(fd);
+    return rc != LS_OK && rc != LS_E_NOTFOUND;
+}
+
+/* The trigger's own file has its table's name in the last line, with backslashes as escapes. */
+bool ls_frm_has_lost_trigger(const char *schema, const char *table, const char *trigger)
+{
+    static const char key[] = "\ntrigger_table=";
+    char path[LS_FRM_PATH_SIZE];
+    size_t size = 0;
+    char *bytes = ls_frm_path(schema, trigger, path) ? load_with(path, "TRN", &size) : NULL;
+    const char *at = bytes != NULL ? strstr(bytes, key) : NULL;
+    bool differs = false;
+
+    if (at != NULL) {
+        for (at += strlen(key); !differs && *at != '\n' && *at != '\0'; at++, table++) {
+            const bool is_escaped = *at == '\\' && at[1] != '\0';
+
+            at += is_escaped;
+            differs = *table != (is_escaped && *at == 'n'   ? '\n'
+                                 : is_escaped && *at == 'z' ? '\x1a'
+                                                            : *at);
+        }
+        differs = differs || *table != '\0';
+    }
+    free(bytes);
+    return differs;
 }
 
 bool ls_frm_is_missing(const char *schema, const char *table)

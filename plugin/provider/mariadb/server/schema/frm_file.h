@@ -8,6 +8,8 @@
 
 #define LS_FRM_PATH_SIZE 1024
 
+enum { LS_FRM_NO_STAMP };
+
 /* Writes "schema/table" in the encoding of file names, which is also InnoDB's name of the table. */
 bool ls_frm_path(const char *schema, const char *table, char out[LS_FRM_PATH_SIZE]);
 /* Decodes such a path. Returns false unless the names give that path again. */
@@ -22,6 +24,11 @@ bool ls_frm_read_named(struct ls_piece schema, struct ls_piece table, unsigned i
                        struct ls_frm *out);
 /* Does what ls_frm_read() does, for a path from ls_frm_path(). */
 bool ls_frm_read_path(const char *path, unsigned index_number, struct ls_frm *out);
+/* Does what ls_frm_read_path() does, and gives the file's stamp, which is a hash of its bytes. */
+bool ls_frm_read_stamped(const char *path, unsigned index_number, struct ls_frm *out,
+                         uint64_t *stamp);
+/* Returns the stamp of the table's file, or LS_FRM_NO_STAMP if that cannot be read. */
+uint64_t ls_frm_read_stamp(const char *path);
 /* Calls ls_frm_link() on the table's file. */
 bool ls_frm_read_link(const char *path, char *const *names, size_t count, struct ls_fk_link *out);
 /* Calls ls_frm_columns() on the table's file. */
@@ -32,6 +39,10 @@ bool ls_frm_read_values(const char *schema, const char *table, ls_frm_value_test
 
 /* Whether the table or view has a file with this extension, such as "TRG" for its triggers. */
 bool ls_frm_has_file(const char *schema, const char *table, const char *extension);
+/* Whether the table or view has a .frm file that cannot be opened now. */
+bool ls_frm_is_unreadable(const char *schema, const char *table);
+/* Whether the trigger is known to belong to another table than this one. */
+bool ls_frm_has_lost_trigger(const char *schema, const char *table, const char *trigger);
 /* Whether the table is known to have no .frm file. The names must need no encoding. */
 bool ls_frm_is_missing(const char *schema, const char *table);
 

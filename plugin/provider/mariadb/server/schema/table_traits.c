@@ -135,12 +135,14 @@ static bool read_file(struct ls_piece schema, struct ls_piece table, uint8_t ind
 {
     char schema_name[LS_IDENTIFIER_SIZE], table_name[LS_IDENTIFIER_SIZE], path[LS_FRM_PATH_SIZE];
     struct ls_frm frm;
+    uint64_t stamp;
 
     if (!copy_name(schema_name, schema) || !copy_name(table_name, table) ||
         !ls_frm_path(schema_name, table_name, path) ||
-        !ls_frm_read_path(path, index_number, &frm)) {
+        !ls_frm_read_stamped(path, index_number, &frm, &stamp)) {
         return false;
     }
+    ls_changed_tables_note_stamp(path, stamp);
     *out = (struct answer){.shape.absent = true,
                            .name = ls_foreign_keys_name(path),
                            .has = frm.traits,

@@ -5,7 +5,7 @@
  * write a row under a new definition before it has opened the new .frm file, and it counts the
  * files that it opens (Opened_files). An entry is valid only while that count stays the same. The
  * statement's metadata lock keeps the file from changing while it is read. Foreign keys are not in
- * that file (foreign_keys.h). */
+ * that file, but are read again whenever it is a new one (changed_tables.h). */
 #ifndef LS_PROVIDER_MARIADB_SERVER_SCHEMA_TABLE_TRAITS_H
 #define LS_PROVIDER_MARIADB_SERVER_SCHEMA_TABLE_TRAITS_H
 
