@@ -27,7 +27,7 @@ if [ "${PATCHES:-}" = no ]; then
     exit 0
 fi
 
-has_long_pause() { [ "$(tail -n +$((LS_MARK[$1] + 1)) "$(node_log "$1")" | grep -c "Query apply failed")" -ge 6 ]; }
+has_long_pause() { [ "$(tail -n +$((LS_MARK[$1] + 1)) "$(node_log "$1")" | grep -c " apply failed: ")" -ge 6 ]; }
 end_fault() { set_mode u+w; }
 # MariaDB goes on with ADD PARTITION when it has failed to write the new definition. If the later steps succeed, it deletes the
 # table's .frm file, and the node rightly leaves. So that fault ends in the pause of 3 s after the sixth attempt.
