@@ -2,9 +2,13 @@
 # endpoints if HAPROXY_HTTP is set, or with a file of scripts/examples.
 # Its process is kept as LS_PID[haproxy] and ends with the rest. HAPROXY_NAME gives a further one its own name and folder.
 
+# haproxy_unconfine FILE: takes out what needs a start as root, and would use this machine's own files.
+haproxy_unconfine() { sed -i "/# as in Debian's own file/,/local0 notice/d" "$1"; }
+
 # haproxy_run [NAMESPACE]: with $LS_WORK/haproxy/cfg, on this machine or in a network namespace of its own.
 haproxy_run() {
     local folder=$LS_WORK/${HAPROXY_NAME:-haproxy}
+    haproxy_unconfine "$folder/cfg"
     server_owns "$folder"
     # from a place that its user may go back to: the checkout may be closed to others
     (cd "$folder" && LS_IN_SPACE=${1:-} as_server setsid haproxy -db -f "$folder/cfg" 9>&- >"$folder/log" 2>&1) &

@@ -25,7 +25,8 @@ class Edge(Host):
 
     def configure(self, hosts: list[Host]) -> None:
         """Lists all these hosts, whether they are members or not."""
-        printed = self.shell("lockstepctl haproxy " + " ".join(f"{host.name}={host.address}" for host in hosts))
+        nodes = " ".join(f"{host.name}={host.address}" for host in hosts)
+        printed = self.shell(f"lockstepctl haproxy --distribution none {nodes}")
         if not printed.ok:
             raise LabError(f"lockstepctl haproxy fails: {printed.text}")
         text = printed.out.replace("bind :3306", "bind /run/writer.sock")

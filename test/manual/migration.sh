@@ -32,7 +32,8 @@ CNF
 # proxy_start: the recommended HAProxy configuration, at the address of db6.
 proxy_start() {
     ask 1 "CREATE USER app IDENTIFIED BY 'secret'; GRANT ALL ON shop.* TO app" || return 1
-    into_space 6 setsid haproxy -db -f "$LS_ROOT/scripts/examples/haproxy-writer-follows.cfg" >"$LS_WORK/haproxy.log" 2>&1 &
+    cp "$LS_ROOT/scripts/examples/haproxy-writer-follows.cfg" "$LS_WORK/haproxy.cfg" && haproxy_unconfine "$LS_WORK/haproxy.cfg"
+    into_space 6 setsid haproxy -db -f "$LS_WORK/haproxy.cfg" >"$LS_WORK/haproxy.log" 2>&1 &
     LS_PID["haproxy"]=$!
     disown $!
     until_true proxy_writes_to "db[123]"

@@ -12,6 +12,8 @@ lists every node that a cluster can have, so that another number of nodes restar
 {{- define "lockstep.haproxy" -}}
 {{- $text := .Files.Get "files/haproxy.cfg" | splitList "listen stats" | first }}
 {{- $text = regexReplaceAllLiteral "(\n    server db[0-9] .*)+" $text (include "lockstep.servers" .) }}
+{{- /* The pod is not started as root. */}}
+{{- $text = regexReplaceAllLiteral "(?s)    # as in Debian.*local0 notice\n" $text "" }}
 {{- $changes := dict
   "maxconn 4000" (printf "maxconn %d\n    nbthread 2" (int .Values.proxy.maxConnections))
   "mode tcp" "mode tcp\n    option tcpka"

@@ -17,9 +17,11 @@ same "another health port" "a 10.0.0.1:3306 port 9300" "$(config a=10.0.0.1 --he
 same "other ports of the proxy" ":3307 abns@lockstep-3307 :3306 :81" \
     "$(config a=10.0.0.1 --write-port=3307 --read-port=3306 --stats-port=81 | sed -n 's/^    bind //p' | xargs)"
 same "and its checks of itself follow" "" "$(config a=10.0.0.1 --write-port=13306 | grep lockstep-3306)"
+same "a proxy that is not started as root" "" "$(config a=10.0.0.1 --distribution=none | grep -E '^ *(user|group|chroot|stats socket) ')"
+same "RHEL has no /run/haproxy" "    stats socket /var/lib/haproxy/stats" "$(config a=10.0.0.1 --distribution=RHEL | grep 'stats socket')"
 
 for wrong in db1 =10.0.0.1 a= 'a b=10.0.0.1' 'a=10.0.0.1 backup' $'a=x\nglobal' a=0.0.0.0 a=x:0 a=x:70000 'a=x#y' \
-    --write-port=0 --health-port=70000 --read-port=3306; do
+    --write-port=0 --health-port=70000 --read-port=3306 --distribution=other; do
     same "'$wrong' is refused, and nothing is printed" 2 "$(config b=10.0.0.2 "$wrong" 2>/dev/null; echo $?)"
 done
 exit $status

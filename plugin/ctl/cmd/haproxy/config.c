@@ -2,16 +2,40 @@
 #include "plugin/ctl/cmd/haproxy/config.h"
 
 #include "plugin/ctl/cli/text.h"
+#include "wsrep/base/assert.h"
 
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <strings.h>
 
 #define WORD "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789._:-"
 #define SERVER "    server db"
 #define SELF "abns@lockstep-"
 
 extern const char ls_haproxy_example[];
+
+/* As the example has them. */
+static const char debian[] = "    # as in Debian's own file. These need a start as root\n"
+                             "    user haproxy\n"
+                             "    group haproxy\n"
+                             "    chroot /var/lib/haproxy\n"
+                             "    stats socket /run/haproxy/admin.sock mode 660 level admin\n"
+                             "    log /dev/log local0 notice\n";
+static const char rhel[] = "    # as in RHEL's own file. These need a start as root\n"
+                           "    user haproxy\n"
+                           "    group haproxy\n"
+                           "    chroot /var/lib/haproxy\n"
+                           "    stats socket /var/lib/haproxy/stats\n"
+                           "    log 127.0.0.1 local2 notice\n";
+
+const char *ls_haproxy_confinement(const char *distribution)
+{
+    return strcasecmp(distribution, "debian") == 0 ? debian
+           : strcasecmp(distribution, "rhel") == 0 ? rhel
+           : strcasecmp(distribution, "none") == 0 ? ""
+                                                   : NULL;
+}
 
 bool ls_haproxy_is_word(const char *text)
 {
@@ -91,9 +115,13 @@ static void add_line(struct ls_ctl_buf *out, const char *line, struct ls_haproxy
 }
 
 char *ls_haproxy_config(struct ls_haproxy_server *servers, size_t count,
-                        struct ls_haproxy_ports ports)
+                        struct ls_haproxy_ports ports, const char *confinement)
 {
-    LS_AUTO char *example = ls_ctl_format("%s", ls_haproxy_example);
+    const char *own = strstr(ls_haproxy_example, debian);
+
+    LS_ASSERT(own != NULL);
+    LS_AUTO char *example = ls_ctl_format("%.*s%s%s", (int)(own - ls_haproxy_example),
+                                          ls_haproxy_example, confinement, own + strlen(debian));
     struct ls_ctl_buf out = {0};
     bool in_list = false;
 

@@ -16,12 +16,16 @@ struct ls_haproxy_ports {
     uint16_t writes, reads, stats;
 };
 
+/* Returns the lines of `global` that a distribution's own file has for the user, the chroot and the
+ * log: that of "debian" or "rhel", or "" for "none". NULL: there is no such name. */
+const char *ls_haproxy_confinement(const char *distribution);
+
 /* Whether the text can stand in the file as a server's name or host. */
 bool ls_haproxy_is_word(const char *text);
 
 /* Returns the file, for free(). The hosts must be words. It first makes the names distinct words,
  * and sorts the servers by them, so that all nodes print the same list of fallbacks. */
 char *ls_haproxy_config(struct ls_haproxy_server *servers, size_t count,
-                        struct ls_haproxy_ports ports);
+                        struct ls_haproxy_ports ports, const char *confinement);
 
 #endif

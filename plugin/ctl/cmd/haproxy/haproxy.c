@@ -5,6 +5,7 @@
 #include "plugin/ctl/cluster/members.h"
 #include "plugin/ctl/cmd/haproxy/config.h"
 #include "wsrep/base/alloc.h"
+#include "wsrep/os/file.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -14,6 +15,7 @@
 #define UNSET (-1)
 
 static int64_t write_port = 3306, read_port = 3307, stats_port = 8404, health_port = UNSET;
+static const char *distribution;
 
 static const struct ls_ctl_option options[] = {
     {"write-port", "PORT", "The proxy's port for writes. Default: 3306.", .number = &write_port},
@@ -22,6 +24,10 @@ static const struct ls_ctl_option options[] = {
     {"health-port", "PORT",
      "The port of the nodes' health endpoints. Default: the one that each reports, or else 9200.",
      .number = &health_port},
+    {"distribution", "NAME",
+     "Whose user, chroot and log the proxy keeps: `debian`, `rhel`, or `none` for one that is not "
+     "started as root, as in a container. Default: that of this machine.",
+     .text = &distribution},
     {0}};
 
 struct servers {
@@ -131,10 +137,17 @@ static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
     if (write_port == read_port || write_port == stats_port || read_port == stats_port) {
         return ls_ctl_fail(LS_CTL_USAGE, "The proxy needs three different ports");
     }
+    const char *confinement =
+        ls_haproxy_confinement(distribution != NULL                    ? distribution
+                               : ls_file_exists("/etc/redhat-release") ? "rhel"
+                                                                       : "debian");
+    if (confinement == NULL) {
+        return ls_ctl_fail(LS_CTL_USAGE, "--distribution is debian, rhel or none");
+    }
     LS_TRY(arguments->count > 0 ? read_arguments(arguments, &all) : read_members(&all));
     struct ls_haproxy_ports ports = {(uint16_t)write_port, (uint16_t)read_port,
                                      (uint16_t)stats_port};
-    LS_AUTO char *text = ls_haproxy_config(all.at, all.count, ports);
+    LS_AUTO char *text = ls_haproxy_config(all.at, all.count, ports, confinement);
 
     ls_ctl_print_json(json_pack("{s:s}", "configuration", text));
     for (char *rest = text, *line; (line = strsep(&rest, "\n")) != NULL && rest != NULL;) {
