@@ -17,6 +17,7 @@
 #include "wsrep/base/logger.h"
 #include "wsrep/os/clock.h"
 #include "wsrep/os/file.h"
+#include "wsrep/os/owner.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -103,7 +104,7 @@ static void sample_drain(struct ls_provider *p, struct ls_fitness_sample *s)
     ls_mutex_lock(&p->lock);
     memcpy(file, p->settings.disabled_file, sizeof(file));
     ls_mutex_unlock(&p->lock);
-    root->disabled = file[0] != '\0' && ls_file_exists(file);
+    root->disabled = file[0] != '\0' && ls_owner_is_trusted(file, ls_owner_self());
     root->disabled_at_start =
         root->disabled && (root->looked ? root->disabled_at_start : ls_file_is_empty(file));
     root->looked = true;

@@ -8,7 +8,6 @@
 #include "plugin/ctl/cluster/login.h"
 #include "plugin/ctl/cluster/restart_turn.h"
 #include "plugin/ctl/cluster/wait.h"
-#include "wsrep/os/file.h"
 #include "wsrep/os/process.h"
 
 /* A node that starts with an empty file does not show its drain in wsrep_local_state. */
@@ -100,7 +99,7 @@ static json_t *result(const struct ls_ctl_node *n, const json_t *files, bool dra
 
 static enum ls_ctl_exit drain(struct ls_ctl_node *n, const json_t *files)
 {
-    bool drained = ls_file_exists(json_string_value(json_array_get(files, 0)));
+    bool drained = ls_drain_file_counts(n, json_string_value(json_array_get(files, 0)));
     bool last = is_last_in_rotation(n);
     struct ls_clients left = {0};
     enum ls_ctl_exit code;
@@ -164,7 +163,7 @@ static enum ls_ctl_exit undrain(struct ls_ctl_node *n, const json_t *files)
         ls_ctl_say(LS_CTL_PLAIN, "The node returns to rotation once it is Synced.");
     }
     ls_ctl_print_json(
-        result(n, files, ls_file_exists(json_string_value(json_array_get(files, 0)))));
+        result(n, files, ls_drain_file_counts(n, json_string_value(json_array_get(files, 0)))));
     return LS_CTL_OK;
 }
 

@@ -4,7 +4,6 @@
 #include "plugin/ctl/cluster/cluster.h"
 #include "plugin/ctl/host/drain.h"
 #include "plugin/ctl/host/machine.h"
-#include "wsrep/os/file.h"
 
 static struct ls_restart wanted;
 
@@ -37,7 +36,7 @@ static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
     if (code == LS_CTL_OK) {
         json_auto_t *files = ls_drain_files(n);
         const char *file = json_string_value(json_array_get(files, 0));
-        bool drained = file != NULL && ls_file_exists(file);
+        bool drained = ls_drain_file_counts(n, file);
 
         if (!ls_ctl_common.dry_run) {
             ls_ctl_say(LS_CTL_GOOD, "%s is restarted and Synced, and %s.", n->name,

@@ -6,9 +6,11 @@
 #include "plugin/ctl/cluster/fenced.h"
 #include "plugin/ctl/cluster/members.h"
 #include "plugin/ctl/cluster/wait.h"
+#include "plugin/ctl/host/node_files.h"
 #include "wsrep/base/disabled.h"
 #include "wsrep/os/file.h"
 #include "wsrep/os/listen.h"
+#include "wsrep/os/owner.h"
 
 #include <string.h>
 
@@ -47,29 +49,56 @@ json_t *ls_drain_files(const struct ls_ctl_node *n)
     return files;
 }
 
+bool ls_drain_file_counts(const struct ls_ctl_node *n, const char *path)
+{
+    LS_AUTO char *configured = n->mysql == NULL ? ls_ctl_default_datadir() : NULL;
+    const char *datadir = configured != NULL ? configured : ls_ctl_variable(n, "datadir");
+
+    return path != NULL && ls_owner_is_trusted(path, ls_owner_of(datadir));
+}
+
+/* Any user may have put a file or a link of that name into /var/tmp. It drains nothing, and gives
+ * way. LS_E_EXISTS: the node is drained already. */
+static enum ls_rc create_file(const struct ls_ctl_node *n, const char *path, const char *text,
+                              struct ls_error *err)
+{
+    int fd = -1;
+
+    if (ls_drain_file_counts(n, path)) {
+        return LS_E_EXISTS;
+    }
+    (void)ls_file_unlink(path, NULL);
+    LS_TRY(ls_file_open(path, LS_FILE_WRITE | LS_FILE_CREATE | LS_FILE_NEW, &fd, err));
+    enum ls_rc rc = ls_file_write_at(fd, text, strlen(text), 0, path, err);
+    ls_file_close(fd);
+    if (rc == LS_OK && !ls_drain_file_counts(n, path)) {
+        rc = ls_error_set(err, LS_E_INVAL,
+                          "%.300s counts only if root or the server's user owns it. Run the "
+                          "command as root",
+                          path);
+    }
+    if (rc != LS_OK) {
+        (void)ls_file_unlink(path, NULL);
+    }
+    return rc;
+}
+
 /* text: of the files to create; NULL removes them. */
-static enum ls_ctl_exit change_files(const json_t *files, const char *text)
+static enum ls_ctl_exit change_files(const struct ls_ctl_node *n, const json_t *files,
+                                     const char *text)
 {
     bool create = text != NULL;
 
     LS_EACH_JSON (file, files) {
         const char *path = json_string_value(file);
         struct ls_error err;
-        enum ls_rc rc;
-        int fd = -1;
 
         if (ls_ctl_common.dry_run) {
             ls_ctl_say(LS_CTL_PLAIN, "Would %s %s.", create ? "create" : "remove", path);
             continue;
         }
-        /* Exclusively, since any user may have put a link into /var/tmp. */
-        rc = create ? ls_file_open(path, LS_FILE_WRITE | LS_FILE_CREATE | LS_FILE_NEW, &fd, &err)
-                    : ls_file_unlink(path, &err);
-        if (fd >= 0 && (rc = ls_file_write_at(fd, text, strlen(text), 0, path, &err)) != LS_OK) {
-            ls_file_unlink(path, NULL);
-        }
-        ls_file_close(fd);
-        if (rc != LS_OK && (create ? !ls_file_exists(path) : rc != LS_E_NOTFOUND)) {
+        enum ls_rc rc = create ? create_file(n, path, text, &err) : ls_file_unlink(path, &err);
+        if (rc != LS_OK && ls_drain_file_counts(n, path) != create) {
             return ls_ctl_fail(LS_CTL_FAILED, "Cannot %s the disabled file: %s",
                                create ? "create" : "remove", err.text);
         }
@@ -124,7 +153,7 @@ static void await_provider(struct ls_ctl_node *n, bool drained)
 
 enum ls_ctl_exit ls_drain_begin(struct ls_ctl_node *n, const json_t *files, const char *text)
 {
-    enum ls_ctl_exit code = change_files(files, text);
+    enum ls_ctl_exit code = change_files(n, files, text);
 
     if (code == LS_CTL_OK && json_array_size(files) > 0) {
         await_provider(n, true);
@@ -134,7 +163,7 @@ enum ls_ctl_exit ls_drain_begin(struct ls_ctl_node *n, const json_t *files, cons
 
 enum ls_ctl_exit ls_drain_end(struct ls_ctl_node *n, const json_t *files)
 {
-    enum ls_ctl_exit code = change_files(files, NULL);
+    enum ls_ctl_exit code = change_files(n, files, NULL);
 
     if (code == LS_CTL_OK) {
         await_provider(n, ls_ctl_rejects_queries(n));

@@ -12,6 +12,9 @@ void ls_drain_add_file(json_t *files, const char *path);
 enum ls_ctl_exit ls_drain_begin(struct ls_ctl_node *n, const json_t *files, const char *text);
 /* Removes them, and waits likewise. */
 enum ls_ctl_exit ls_drain_end(struct ls_ctl_node *n, const json_t *files);
+/* Whether the file is there and drains the node: in a directory that is open to all users, root or
+ * the server's user must own it. path may be NULL. */
+bool ls_drain_file_counts(const struct ls_ctl_node *n, const char *path);
 /* Warns, and returns false, if no health endpoint tells load balancers of a drain. */
 bool ls_drain_is_heeded(const struct ls_ctl_node *n, const json_t *files);
 
