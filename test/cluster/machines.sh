@@ -9,7 +9,7 @@ NODE_FILE=/etc/mysql/mariadb.conf.d/62-lockstep-node.cnf
 
 runs() { exits_with "$1" on "$2" lockstepctl "${@:3}" </dev/null; }
 query() { on "$1" mariadb -Ne "$2"; }
-invitation() { on "$1" lockstepctl invite | sed -n "s/^lockstepctl join //p" | tr -d "'"; }
+invitation() { on "$1" lockstepctl invite | sed -n "s/^lockstepctl join \(- <<<\)\?//p" | tr -d "'"; }
 server_log() { echo "$LS_WORK/db$1/var/log/lockstep-mariadb.log"; }
 server_launch() { on "$1" setsid -f sh -c 'exec mariadbd --user=mysql >>/var/log/lockstep-mariadb.log 2>&1'; }
 has_no_server() { ! on "$1" pgrep -x mariadbd >/dev/null; }

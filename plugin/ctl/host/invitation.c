@@ -146,6 +146,7 @@ enum ls_rc ls_invitation_decode(const char *text, struct ls_invitation *out, str
     word[size] = '\0';
     if (strncmp(word, "lockstepctljoin", strlen("lockstepctljoin")) == 0) { /* the whole line */
         word += strlen("lockstepctljoin");
+        word += strspn(word, "-<");
     }
     if (strncmp(word, PREFIX, strlen(PREFIX)) == 0) {
         if (!decode_fields(word + strlen(PREFIX), out)) {

@@ -1,6 +1,7 @@
 /* Detects a terminal, reads a password from it, and formats times for its user. */
 #include "plugin/ctl/os/terminal.h"
 
+#include <fcntl.h>
 #include <stdatomic.h>
 #include <string.h>
 #include <termios.h>
@@ -13,6 +14,16 @@ static atomic_bool echo_off;
 bool ls_terminal_is(FILE *stream)
 {
     return isatty(fileno(stream)) == 1;
+}
+
+void ls_terminal_take_input(void)
+{
+    int fd = ls_terminal_is(stderr) ? open("/dev/tty", O_RDONLY | O_CLOEXEC) : -1;
+
+    if (fd > STDIN_FILENO) {
+        (void)dup2(fd, STDIN_FILENO);
+        close(fd);
+    }
 }
 
 void ls_terminal_restore(void)

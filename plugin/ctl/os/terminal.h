@@ -8,6 +8,9 @@
 #include <stdio.h>
 
 bool ls_terminal_is(FILE *stream);
+/* Makes the user's terminal the standard input, if the standard error is one. For a question after
+ * a pipe has been read. */
+void ls_terminal_take_input(void);
 
 /* Reads one line from stdin, without its line end. On a terminal, prints the prompt on stderr first
  * and turns the echo off meanwhile. False at the end of the input. */

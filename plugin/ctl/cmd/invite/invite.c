@@ -162,9 +162,10 @@ static enum ls_ctl_exit invite(struct ls_setup_member *m)
     if (open_invitation(&in, m, &err) != LS_OK) {
         return ls_ctl_fail(LS_CTL_FAILED, "%s", err.text);
     }
-    /* In quotes, so that the shell passes on a line that a mail or a terminal has broken. */
+    /* In quotes, so that the shell passes on a line that a mail or a terminal has broken. As input,
+     * because every user of a machine can read a command's arguments. */
     LS_AUTO char *word = ls_invitation_encode(&in);
-    LS_AUTO char *line = ls_ctl_format("lockstepctl join '%s'", word);
+    LS_AUTO char *line = ls_ctl_format("lockstepctl join - <<<'%s'", word);
     ls_ctl_say(LS_CTL_PLAIN, "%s", line);
     ls_ctl_print_json(json_pack("{s:s,s:s,s:I}", "command", line, "invitation", word, "expires",
                                 (json_int_t)in.expires_s));
