@@ -15,6 +15,7 @@
 {{- if .Values.arbitrator.enabled }}{{ $members = append $members (last $pods) }}{{ end }}
 {{- $auth := ternary (print $name "-auth") "" (empty .Values.auth.existingSecret) }}
 {{- $tls := ternary (print $name "-tls") "" (empty .Values.tls.existingSecret) }}
+{{- $health := ternary (print $name "-health") "" .Values.monitoring.enabled }}
 apiVersion: v1
 kind: ServiceAccount
 metadata: {{- $metadata }}
@@ -28,7 +29,7 @@ rules:
   - {apiGroups: [""], resources: [pods/eviction], verbs: [create], resourceNames: {{ toJson $pods }}}
   - {apiGroups: [""], resources: [persistentvolumeclaims], verbs: [patch], resourceNames: [data-{{ rest $pods | initial | join ", data-" }}]}
   - {apiGroups: [""], resources: [persistentvolumeclaims], verbs: [delete], resourceNames: [data-{{ last $pods }}]}
-  {{- with compact (list $auth $tls) }}
+  {{- with compact (list $auth $tls $health) }}
   - {apiGroups: [""], resources: [secrets], verbs: [get, create, patch], resourceNames: {{ toJson . }}}
   {{- end }}
 ---
@@ -76,6 +77,7 @@ spec:
             - {name: BACKUPS, value: {{ empty .Values.backup.url | not | quote }}}
             - {name: AUTH_SECRET, value: {{ quote $auth }}}
             - {name: TLS_SECRET, value: {{ quote $tls }}}
+            - {name: HEALTH_SECRET, value: {{ quote $health }}}
             - {name: TLS_HOSTS, value: {{ join " " $hosts | quote }}}
           readinessProbe:
             exec:

@@ -10,6 +10,8 @@ spec:
   endpoints:
     - port: health
       interval: 15s
+      authorization:
+        credentials: {name: {{ include "lockstep.fullname" . }}-health, key: token}
       # The alert rules expect this job, and an instance that outlasts the pod's address.
       relabelings:
         - {targetLabel: job, replacement: lockstep}

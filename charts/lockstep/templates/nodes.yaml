@@ -98,6 +98,7 @@ spec: {{- include "lockstep.nodeSpec" . }}
             - {name: data, mountPath: /var/lib/lockstep, subPath: lockstep}
             - {name: options, mountPath: /etc/mysql/conf.d}
             - {name: tls, mountPath: /run/tls}
+            - {name: health-token, mountPath: /run/health}
             - {name: socket, mountPath: /run/mysqld}
             - {name: supervisor, mountPath: /run/lockstep-container}
             - {name: tmp, mountPath: /tmp}
@@ -115,6 +116,8 @@ spec: {{- include "lockstep.nodeSpec" . }}
                 fieldRef: {fieldPath: "metadata.annotations['lockstep/options']"}
         - name: tls
           secret: {secretName: {{ include "lockstep.tlsSecret" . }}, defaultMode: 0440}
+        - name: health-token
+          secret: {secretName: {{ $name }}-health, optional: true, defaultMode: 0440}
         - {name: socket, emptyDir: {}}
         - {name: supervisor, emptyDir: {medium: Memory}}
         - {name: tmp, emptyDir: {}}

@@ -50,6 +50,7 @@ observe() {
         list "$CORE/persistentvolumeclaims"
     } | jq -L "$HERE" --slurp --argjson memory "$1" --arg namespace "$NAMESPACE" --arg password "$(ls $ROOT_PASSWORD 2>/dev/null)" \
         --arg version "$VERSION" \
+        --arg health "$(secret_state "$HEALTH_SECRET")" \
         --arg tls "$(secret_state "$TLS_SECRET")" --arg auth "$(secret_state "$AUTH_SECRET")" 'include "observe"; document(env; $ARGS.named)') || return
     while read -r pod address; do
         answer=$(curl --silent --noproxy '*' --max-time 3 "http://$(url_host "$address"):9200/health") || continue

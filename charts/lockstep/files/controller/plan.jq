@@ -3,7 +3,7 @@
 #
 # The document, in which null means unknown:
 #   name, namespace, revision, members, backups    what the values ask for
-#   secrets.tls, secrets.auth    `name` and `state` (protected, unprotected, missing); absent for a Secret of the user's own
+#   secrets.tls, .auth, .health  `name` and `state` (protected, unprotected, missing); absent for a Secret of the user's own
 #   has_root_password            the controller has mounted it
 #   lowest_format                the oldest cluster format that the image joins; null up to 0.7.0, which joins any
 #   format_by_sql                the cluster format, asked only if no `health` has it
@@ -115,6 +115,9 @@ def keep_passwords:
             + " If this is no new cluster, create the Secret again with the former root-password and password")
         end);
 
+# The nodes take a new token at once, so a lost one is simply replaced.
+def keep_token: .secrets.health as $secret | keep_secret($secret; {do: "generate_token", secret: $secret.name});
+
 # ---- Outdated pods ----
 
 def await_valid_answers:
@@ -220,7 +223,7 @@ def done: {do: "rest", why: "done: all \(.members | length) pods are up to date\
 # A pod looks at its volume only once it can mount the certificates, so those come before the passwords. A node that fails after
 # the rollout heals by itself, and leaves the controller ready.
 def plan:
-    [first(await_manifests, keep_certificates, keep_passwords)][0] as $preparation
+    [first(await_manifests, keep_certificates, keep_passwords, keep_token)][0] as $preparation
     | (if $preparation != null then [$preparation, .memory.settled == true]
        elif .memory.settled and all((.pods | keys[]) as $pod | is_outdated($pod); not) then [done, true]
        else first(await_valid_answers, replace_pods, clear_labels, remove_former_members, await_backups, done) | [., .do == "rest"]

@@ -1,4 +1,4 @@
-# Generates the Secrets AUTH_SECRET and TLS_SECRET, each unless its variable is empty. TLS_HOSTS has the certificate's names.
+# Generates the Secrets AUTH_SECRET, TLS_SECRET and HEALTH_SECRET, each unless its variable is empty. TLS_HOSTS has the certificate's names.
 # The Secrets are in no manifest and have no owner, so no sync, prune or uninstall touches them. None is ever overwritten.
 
 # For a Secret that 0.5.0's chart has rendered, which a tool could take for a leftover of its own.
@@ -21,6 +21,12 @@ make_passwords() {
     for key in root-password password; do
         password=$(openssl rand -base64 96 | tr -dc A-Za-z0-9) && printf %s "${password:0:32}" >"$1/$key" || return 1
     done
+}
+
+# make_token FOLDER
+make_token() {
+    local token
+    token=$(openssl rand -hex 16) && printf %s "$token" >"$1/token"
 }
 
 # make_certificates FOLDER: the CA's key is not kept.

@@ -40,4 +40,5 @@ step_remove_member() {
 
 step_generate_certificates() { generate_secret "$(field secret)" kubernetes.io/tls make_certificates; }
 step_generate_passwords() { generate_secret "$(field secret)" Opaque make_passwords; }
+step_generate_token() { generate_secret "$(field secret)" Opaque make_token; }
 step_protect_secret() { protect_secret "$(field secret)"; }
