@@ -5,9 +5,13 @@ pkg_check_modules(CURL REQUIRED IMPORTED_TARGET libcurl>=7.62)
 
 add_subdirectory(web)
 
+# What the daemon, the server's plugin and lockstepctl share.
+add_library(ls_health_token STATIC token.c)
+target_link_libraries(ls_health_token PUBLIC ls_os ls_base)
+
 # What the daemon and the server's plugin share.
 add_library(ls_health STATIC text.c sample.c sampler.c grace.c verdict.c pages.c metrics.c job_metrics.c recorder.c http.c agent.c health.c)
-target_link_libraries(ls_health PUBLIC ls_web ls_problems ls_os ls_base PkgConfig::MICROHTTPD PkgConfig::JANSSON m)
+target_link_libraries(ls_health PUBLIC ls_web ls_health_token ls_problems ls_os ls_base PkgConfig::MICROHTTPD PkgConfig::JANSSON m)
 
 # What the daemon and lockstepctl share.
 add_library(ls_health_probe STATIC probe.c)

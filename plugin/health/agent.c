@@ -28,7 +28,8 @@ static void answer(struct ls_health *h, int connection)
     struct ls_health_verdict v;
     char line[LINE_MAX];
 
-    ls_health_judge(s, &h->opt.policy, ls_health_is_disabled(h), &v);
+    ls_health_sample_unref(
+        ls_health_judge_in_public(s, &h->opt.policy, ls_health_is_disabled(h), &v));
     ls_health_sample_unref(s);
     ls_listen_answer(connection, line, ls_health_agent_line(&v, line, sizeof(line)));
 }

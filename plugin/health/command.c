@@ -2,10 +2,12 @@
 #include "plugin/health/command.h"
 
 #include "lockstep_version.h"
+#include "plugin/health/token.h"
 #include "wsrep/base/alloc.h"
 #include "wsrep/base/disabled.h"
 #include "wsrep/base/logger.h"
 #include "wsrep/os/file.h"
+#include "wsrep/os/owner.h"
 #include "wsrep/service/config.h"
 
 #include <argp.h>
@@ -32,6 +34,7 @@ enum {
     KEY_DONOR,
     KEY_READ_ONLY,
     KEY_DISABLED,
+    KEY_TOKEN,
     KEY_LAG,
     KEY_LOG,
     KEY_SKIP_TLS,
@@ -48,7 +51,8 @@ static const struct argp_option options[] = {
     {"skip-tls", KEY_SKIP_TLS, "YES|NO", OPTION_ARG_OPTIONAL,
      "Connect to the server without TLS, even if the client library defaults to it (default: no)",
      0},
-    {"user", 'u', "NAME", 0, "Database account; it needs no privileges (default: " DEFAULT_USER ")",
+    {"user", 'u', "NAME", 0,
+     "Database account; without PROCESS it learns no names of tables (default: " DEFAULT_USER ")",
      0},
     {"password-file", KEY_PASSWORD, "FILE", 0,
      "File whose first line is the password (default: no password)", 0},
@@ -62,6 +66,10 @@ static const struct argp_option options[] = {
      "Report a node with read_only as up (default: no)", 0},
     {"disabled-file", KEY_DISABLED, "FILE", 0,
      "Report the node as down while this file exists (default: " LS_DISABLED_FILE ")", 0},
+    {"token-file", KEY_TOKEN, "FILE", 0,
+     "File with the token for which names of tables and accounts are shown "
+     "(default: " LS_HEALTH_TOKEN_FILE ")",
+     0},
     {"max-lag", KEY_LAG, "N", 0,
      "Report the node as down with more than N write-sets in the receive queue (default: 0, no "
      "limit)",
@@ -159,6 +167,9 @@ static enum ls_rc take(struct ls_health_command *c, int key, const char *name, c
         return LS_OK;
     case KEY_DISABLED:
         keep(&c->disabled_file, value);
+        return LS_OK;
+    case KEY_TOKEN:
+        keep(&c->token_file, value);
         return LS_OK;
     case KEY_WRITER_AFTER:
         keep(&c->writer_after, value);
@@ -262,9 +273,11 @@ enum ls_rc ls_health_command_read(struct ls_health_command *c, int argc, char **
     c->health = (struct ls_health_options){.port = LS_HEALTH_PORT,
                                            .agent_port = LS_HEALTH_AGENT_PORT,
                                            .timeout_us = 1000000,
+                                           .server_user = ls_owner_self(),
                                            .connections = CONNECTIONS};
     keep(&c->listen, "");
     keep(&c->disabled_file, LS_DISABLED_FILE);
+    keep(&c->token_file, LS_HEALTH_TOKEN_FILE);
     keep(&c->user, DEFAULT_USER);
     argp_err_exit_status = 1;
     argp_parse(&argp, argc, argv, ARGP_NO_HELP, NULL, &pass);
@@ -292,13 +305,14 @@ enum ls_rc ls_health_command_read(struct ls_health_command *c, int argc, char **
     }
     c->health.listen = c->listen;
     c->health.disabled_file = c->disabled_file;
+    c->health.token_file = c->token_file;
     return rc;
 }
 
 void ls_health_command_free(struct ls_health_command *c)
 {
-    char *texts[] = {c->listen,        c->disabled_file, c->socket, c->host,        c->user,
-                     c->password_file, c->config,        c->log,    c->writer_after};
+    char *texts[] = {c->listen,        c->disabled_file, c->socket, c->host,         c->user,
+                     c->password_file, c->config,        c->log,    c->writer_after, c->token_file};
 
     for (size_t i = 0; i < sizeof(texts) / sizeof(texts[0]); i++) {
         free(texts[i]);

@@ -6,7 +6,7 @@
 
 struct ls_health_command {
     struct ls_health_options health;
-    char *listen, *disabled_file;
+    char *listen, *disabled_file, *token_file;
     char *socket; /* of the server; NULL with a host: TCP */
     char *host;   /* "host[:port]" */
     bool skip_tls;

@@ -2,17 +2,18 @@
 #include "plugin/health/health.h"
 
 #include "plugin/health/internal.h"
+#include "wsrep/base/alloc.h"
 #include "wsrep/base/disabled.h"
 #include "wsrep/os/clock.h"
-#include "wsrep/os/file.h"
 #include "wsrep/os/listen.h"
+#include "wsrep/os/owner.h"
 
 #include <stdlib.h>
 #include <string.h>
 
 bool ls_health_is_disabled(const struct ls_health *h)
 {
-    return h->disabled_file[0] != '\0' && ls_file_exists(h->disabled_file);
+    return h->disabled_file[0] != '\0' && ls_owner_is_trusted(h->disabled_file, h->opt.server_user);
 }
 
 /* For free(). An IPv6 address may stand in brackets, as everywhere else. */
@@ -52,6 +53,7 @@ enum ls_rc ls_health_start(const struct ls_health_options *options,
         return ls_error_set(err, LS_E_NOMEM, "out of memory for the health endpoint");
     }
     h->opt = *options;
+    h->token_file = ls_strdup(options->token_file != NULL ? options->token_file : "");
     h->source = *source;
     h->beacon_fd = ls_listen_open_beacon(LS_DISABLED_BEACON, h->disabled_file);
     ls_mutex_init(&h->lock);
@@ -86,5 +88,6 @@ void ls_health_stop(struct ls_health *h)
     ls_listen_close(h->beacon_fd);
     free(h->listen);
     free(h->disabled_file);
+    free(h->token_file);
     free(h);
 }

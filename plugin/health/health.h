@@ -21,6 +21,8 @@ struct ls_health_options {
     int64_t timeout_us;  /* a server that has not answered by then is not well */
     struct ls_health_policy policy;
     const char *disabled_file; /* "": none. While it is there this server is out of rotation */
+    unsigned server_user;      /* beside root, the user whose disabled file counts */
+    const char *token_file;    /* token.h */
     unsigned connections;      /* at once; the rest waits in the listening socket */
 };
 

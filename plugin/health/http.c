@@ -15,6 +15,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <strings.h>
 
 #define BACKLOG 4096
 /* Browsers send the cookies of every other service on the host, and libmicrohttpd keeps a second
@@ -177,10 +178,29 @@ static enum MHD_Result send_file(struct MHD_Connection *connection, const char *
                   "Not found. Use /, /writer, /replica, /health, /metrics or /ui.\r\n");
 }
 
+/* As a bearer token, or as the password of any user. A wrong one refuses nothing: it may be meant
+ * for a reverse proxy, and no alert should depend on it. */
+static enum ls_token_state token_of(const struct ls_health *h, struct MHD_Connection *connection)
+{
+    static const char bearer[] = "Bearer ";
+    const char *header = MHD_lookup_connection_value(connection, MHD_HEADER_KIND, "Authorization");
+    char *password = NULL;
+
+    if (header != NULL && strncasecmp(header, bearer, strlen(bearer)) == 0) {
+        header += strlen(bearer);
+        return ls_health_token_check(h->token_file, header + strspn(header, " "));
+    }
+    MHD_free(MHD_basic_auth_get_username_password(connection, &password));
+    const enum ls_token_state state = ls_health_token_check(h->token_file, password);
+    MHD_free(password);
+    return state;
+}
+
 static enum MHD_Result send_history(struct ls_health *h, struct MHD_Connection *connection)
 {
     size_t size;
-    char *body = ls_health_recorder_render(h->recorder, &size);
+    char *body =
+        ls_health_recorder_render(h->recorder, token_of(h, connection) == LS_TOKEN_RIGHT, &size);
 
     return body != NULL ? reply(connection, 200, "application/json", body, size)
                         : refuse(connection, 503, "Out of memory.\r\n");
@@ -244,7 +264,8 @@ static void note_proxy(struct ls_health *h, struct MHD_Connection *connection)
 static enum MHD_Result send_page(struct ls_health *h, struct request *r,
                                  const struct ls_health_sample *sample)
 {
-    struct ls_health_query query = {asks(r, "donor", "429"), asks(r, "drain", "404"), r->max_lag_s};
+    struct ls_health_query query = {asks(r, "donor", "429"), asks(r, "drain", "404"), r->max_lag_s,
+                                    token_of(h, r->connection)};
     struct ls_health_reply out;
 
     ls_health_render(h, r->page, query, sample, &out);

@@ -5,6 +5,7 @@
 #include "plugin/health/grace.h"
 #include "plugin/health/health.h"
 #include "plugin/health/recorder.h"
+#include "plugin/health/token.h"
 #include "wsrep/os/thread.h"
 
 #include <stdatomic.h>
@@ -13,7 +14,7 @@ struct MHD_Daemon;
 
 struct ls_health {
     struct ls_health_options opt;
-    char *listen, *disabled_file;
+    char *listen, *disabled_file, *token_file;
     struct ls_health_source source;
     struct ls_health_sampler *sampler;
     struct ls_health_grace grace;
@@ -50,7 +51,13 @@ struct ls_health_query {
     bool donor_warns; /* donor=429 */
     bool drains;      /* drain=404 */
     double max_lag_s; /* max_lag_seconds; 0: not given */
+    enum ls_token_state token;
 };
+/* Judges the node, and gives reasons that name no database, table or account. Returns the sample
+ * that they are from, for ls_health_sample_unref(); NULL: no memory, and there are none. */
+struct ls_health_sample *ls_health_judge_in_public(const struct ls_health_sample *s,
+                                                   const struct ls_health_policy *policy,
+                                                   bool disabled, struct ls_health_verdict *out);
 void ls_health_render(const struct ls_health *h, enum ls_health_page page,
                       struct ls_health_query query, const struct ls_health_sample *s,
                       struct ls_health_reply *out);

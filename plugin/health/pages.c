@@ -191,9 +191,13 @@ static json_t *reasons_of(const struct ls_health_verdict *v)
 }
 
 static void report_page(const struct ls_health *h, const struct ls_health_sample *s,
-                        const struct ls_health_verdict *v, bool disabled,
+                        const struct ls_health_verdict *v, bool disabled, enum ls_token_state token,
                         struct ls_health_reply *out)
 {
+    static const char *const tokens[] = {[LS_TOKEN_NONE] = "none",
+                                         [LS_TOKEN_WRONG] = "wrong",
+                                         [LS_TOKEN_UNSET] = "unset",
+                                         [LS_TOKEN_RIGHT] = "right"};
     json_t *o = json_object();
 
     json_object_set_new(o, "up", json_boolean(v->up));
@@ -202,6 +206,7 @@ static void report_page(const struct ls_health *h, const struct ls_health_sample
     json_object_set_new(o, "donor", json_boolean(v->donor));
     json_object_set_new(o, "disabled", json_boolean(disabled));
     json_object_set_new(o, "answers", json_boolean(v->answers));
+    json_object_set_new(o, "token", json_string(tokens[token]));
     json_object_set_new(o, "reasons", reasons_of(v));
     ls_health_add_problems(o, s, &h->opt.policy, disabled);
     json_object_set_new(o, "time_ms", json_integer(ls_clock_wall_ms()));
@@ -233,18 +238,43 @@ static void report_page(const struct ls_health *h, const struct ls_health_sample
     json_decref(o);
 }
 
+/* The verdict is that of the whole sample, so the token cannot change it. */
+struct ls_health_sample *ls_health_judge_in_public(const struct ls_health_sample *s,
+                                                   const struct ls_health_policy *policy,
+                                                   bool disabled, struct ls_health_verdict *out)
+{
+    struct ls_health_sample *shown = ls_health_sample_public(s);
+    struct ls_health_verdict worded = {.count = 0};
+
+    ls_health_judge(s, policy, disabled, out);
+    if (shown != NULL && out->count > 0) {
+        ls_health_judge(shown, policy, disabled, &worded);
+    }
+    out->count = worded.count;
+    memcpy(out->reasons, worded.reasons, sizeof(out->reasons));
+    return shown;
+}
+
 void ls_health_render(const struct ls_health *h, enum ls_health_page page,
                       struct ls_health_query query, const struct ls_health_sample *s,
                       struct ls_health_reply *out)
 {
     bool disabled = ls_health_is_disabled(h), good;
     struct ls_health_policy policy = h->opt.policy;
+    struct ls_health_sample *hiding = NULL;
     struct ls_health_verdict v;
 
     policy.max_lag_s = query.max_lag_s;
     ls_health_judge(s, &policy, disabled, &v);
     *out = (struct ls_health_reply){.body = NULL};
     good = is_good(page, &v);
+    /* A check that passes has nothing to hide, and proxies send many. */
+    const bool has_names = !good || page == LS_HEALTH_REPORT || page == LS_HEALTH_METRICS;
+    if (has_names && query.token != LS_TOKEN_RIGHT &&
+        (hiding = ls_health_judge_in_public(s, &policy, disabled, &v)) == NULL) {
+        return;
+    }
+    const struct ls_health_sample *shown = hiding != NULL ? hiding : s;
     out->status = query.donor_warns && deserves_warning(&policy, page, s, disabled, &v) ? 429
                   : good                                                                ? 200
                   : query.drains && keeps_sessions(h, page, s, disabled, &v)            ? 404
@@ -260,11 +290,12 @@ void ls_health_render(const struct ls_health *h, enum ls_health_page page,
         check_page(&v, "a replica", good, out);
         break;
     case LS_HEALTH_REPORT:
-        report_page(h, s, &v, disabled, out);
+        report_page(h, shown, &v, disabled, query.token, out);
         break;
     case LS_HEALTH_METRICS:
         out->type = LS_METRICS_TYPE;
-        ls_metrics_render(s, &v, disabled, &out->body, &out->size);
+        ls_metrics_render(shown, &v, disabled, &out->body, &out->size);
         break;
     }
+    ls_health_sample_unref(hiding);
 }

@@ -13,7 +13,7 @@
 
 struct record {
     int64_t taken_us;
-    char *text; /* NULL: there is none */
+    char *whole, *nameless; /* NULL: there is none */
 };
 
 struct ls_health_recorder {
@@ -60,16 +60,25 @@ static char *cut_down(const json_t *report)
     return text;
 }
 
+static char *text_of(const struct ls_health *h, const struct ls_health_sample *sample,
+                     enum ls_token_state token)
+{
+    struct ls_health_reply reply;
+
+    ls_health_render(h, LS_HEALTH_REPORT, (struct ls_health_query){.token = token}, sample, &reply);
+    json_t *report = reply.body != NULL ? json_loadb(reply.body, reply.size, 0, NULL) : NULL;
+    char *text = report != NULL ? cut_down(report) : NULL;
+    json_decref(report);
+    free(reply.body);
+    return text;
+}
+
 static struct record take_record(const struct ls_health *h)
 {
     struct ls_health_sample *sample = ls_health_sampler_wait(h->sampler);
-    struct ls_health_reply reply;
+    const struct record record = {ls_clock_us(), text_of(h, sample, LS_TOKEN_RIGHT),
+                                  text_of(h, sample, LS_TOKEN_NONE)};
 
-    ls_health_render(h, LS_HEALTH_REPORT, (struct ls_health_query){0}, sample, &reply);
-    json_t *report = reply.body != NULL ? json_loadb(reply.body, reply.size, 0, NULL) : NULL;
-    struct record record = {ls_clock_us(), report != NULL ? cut_down(report) : NULL};
-    json_decref(report);
-    free(reply.body);
     ls_health_sample_unref(sample);
     return record;
 }
@@ -88,7 +97,8 @@ static void *keep_recording(void *arg)
         struct record record = take_record(r->health);
         due_us = ls_clock_us() + INTERVAL_US;
         ls_mutex_lock(&r->lock);
-        free(r->at[r->next].text);
+        free(r->at[r->next].whole);
+        free(r->at[r->next].nameless);
         r->at[r->next] = record;
         r->next = (r->next + 1) % RECORDS;
     }
@@ -99,7 +109,8 @@ static void *keep_recording(void *arg)
 static void destroy(struct ls_health_recorder *r)
 {
     for (size_t i = 0; i < RECORDS; i++) {
-        free(r->at[i].text);
+        free(r->at[i].whole);
+        free(r->at[i].nameless);
     }
     ls_cond_destroy(&r->stopping);
     ls_mutex_destroy(&r->lock);
@@ -137,7 +148,7 @@ void ls_health_recorder_stop(struct ls_health_recorder *r)
 }
 
 /* Ages, because the browser's clock may differ from this machine's. */
-static void put_records(FILE *f, struct ls_health_recorder *r)
+static void put_records(FILE *f, struct ls_health_recorder *r, bool with_names)
 {
     const char *comma = "";
 
@@ -145,17 +156,18 @@ static void put_records(FILE *f, struct ls_health_recorder *r)
     int64_t now_us = ls_clock_us();
     for (size_t i = 0; i < RECORDS; i++) {
         const struct record *record = &r->at[(r->next + i) % RECORDS];
+        const char *text = with_names ? record->whole : record->nameless;
 
-        if (record->text != NULL) {
+        if (text != NULL) {
             fprintf(f, "%s\n{\"age_ms\":%" PRId64 ",\"report\":%s}", comma,
-                    (now_us - record->taken_us) / 1000, record->text);
+                    (now_us - record->taken_us) / 1000, text);
             comma = ",";
         }
     }
     ls_mutex_unlock(&r->lock);
 }
 
-char *ls_health_recorder_render(struct ls_health_recorder *r, size_t *size)
+char *ls_health_recorder_render(struct ls_health_recorder *r, bool with_names, size_t *size)
 {
     char *body = NULL;
     FILE *f = open_memstream(&body, size);
@@ -165,7 +177,7 @@ char *ls_health_recorder_render(struct ls_health_recorder *r, size_t *size)
     }
     fputc('[', f);
     if (r != NULL) {
-        put_records(f, r);
+        put_records(f, r, with_names);
     }
     fputs("]\n", f);
     if (fclose(f) != 0) {

@@ -3,6 +3,7 @@
 #ifndef LS_HEALTH_RECORDER_H
 #define LS_HEALTH_RECORDER_H
 
+#include <stdbool.h>
 #include <stddef.h>
 
 struct ls_health;
@@ -15,6 +16,6 @@ struct ls_health_recorder *ls_health_recorder_start(const struct ls_health *h);
 void ls_health_recorder_stop(struct ls_health_recorder *r);
 
 /* Returns the body of /history, for free(), or NULL if memory is short. */
-char *ls_health_recorder_render(struct ls_health_recorder *r, size_t *size);
+char *ls_health_recorder_render(struct ls_health_recorder *r, bool with_names, size_t *size);
 
 #endif

@@ -2,6 +2,7 @@
 #include "plugin/health/sample.h"
 
 #include "plugin/health/text.h"
+#include "plugin/problems/public.h"
 #include "plugin/records/rotation.h"
 #include "wsrep/base/options.h"
 
@@ -85,6 +86,33 @@ void ls_health_sample_fail(struct ls_health_sample *s, const char *why)
     s->count = 0;
     s->used = (size_t)snprintf(s->text, sizeof(s->text), "%s", why);
     ls_health_text_tidy(s->text);
+}
+
+/* The errors of the server and of its client library quote each account that they name. */
+static void copy_failure(struct ls_health_sample *to, const char *why)
+{
+    const char *quote = strstr(why, " '");
+
+    to->failed = true;
+    snprintf(to->text, sizeof(to->text), "%.*s%s",
+             (int)(quote != NULL ? (size_t)(quote - why) : strlen(why)), why,
+             quote != NULL ? " " LS_PUBLIC_HIDDEN : "");
+}
+
+struct ls_health_sample *ls_health_sample_public(const struct ls_health_sample *s)
+{
+    struct ls_health_sample *copy = ls_health_sample_create();
+
+    if (copy != NULL && s->failed) {
+        copy_failure(copy, s->text);
+    }
+    for (size_t i = 0; copy != NULL && i < s->count; i++) {
+        char *value = ls_public_value(s->values[i].name, s->values[i].value);
+
+        ls_health_sample_add(copy, s->values[i].name, value);
+        free(value);
+    }
+    return copy;
 }
 
 const char *ls_health_sample_failure(const struct ls_health_sample *s)

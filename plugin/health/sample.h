@@ -20,6 +20,10 @@ void ls_health_sample_unref(struct ls_health_sample *s); /* NULL is allowed */
  * (text.h). */
 void ls_health_sample_add(struct ls_health_sample *s, const char *name, const char *value);
 
+/* Returns a new sample with what an outsider may see of this one (plugin/problems/public.h); NULL:
+ * no memory. */
+struct ls_health_sample *ls_health_sample_public(const struct ls_health_sample *s);
+
 /* The server did not answer: why, and nothing else will be found in it. */
 void ls_health_sample_fail(struct ls_health_sample *s, const char *why);
 const char *ls_health_sample_failure(const struct ls_health_sample *s); /* NULL: it answered */

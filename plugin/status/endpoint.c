@@ -4,7 +4,9 @@
 #include "plugin/status/provider.h"
 #include "plugin/status/symbols.h"
 
+#include "plugin/health/token.h"
 #include "wsrep/base/status_socket.h"
+#include "wsrep/os/owner.h"
 #include "wsrep/os/thread.h"
 
 #include <dlfcn.h>
@@ -148,6 +150,8 @@ static enum ls_rc open_ports(const struct endpoint_options *o, struct ls_health 
                    .available_when_read_only = o->available_when_read_only != 0,
                    .max_lag = (int64_t)o->max_lag},
         .disabled_file = o->disabled_file != NULL ? o->disabled_file : "",
+        .server_user = ls_owner_self(),
+        .token_file = o->token_file,
         .connections = CONNECTIONS,
     };
 
@@ -219,8 +223,13 @@ __attribute__((visibility("default"))) void lockstep_early_health_v1(const char 
 {
     char *port = options != NULL ? find_option(options, "port") : NULL;
     char *listen = options != NULL ? find_option(options, "listen") : NULL;
+    char *token_file = options != NULL ? find_option(options, "token-file") : NULL;
     unsigned long number = port != NULL ? strtoul(port, NULL, 10) : 0;
-    struct endpoint_options o = {.listen = listen, .port = (unsigned)number, .timeout_s = 1};
+    struct endpoint_options o = {.listen = listen,
+                                 .token_file =
+                                     token_file != NULL ? token_file : LS_HEALTH_TOKEN_FILE,
+                                 .port = (unsigned)number,
+                                 .timeout_s = 1};
 
     ls_mutex_lock(&lock);
     end_early();
@@ -228,6 +237,7 @@ __attribute__((visibility("default"))) void lockstep_early_health_v1(const char 
         (void)open_ports(&o, &early, NULL);
     }
     ls_mutex_unlock(&lock);
+    free(token_file);
     free(listen);
     free(port);
 }

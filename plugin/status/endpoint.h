@@ -6,7 +6,7 @@
 #include "plugin/health/health.h"
 
 struct endpoint_options {
-    const char *listen, *disabled_file;
+    const char *listen, *disabled_file, *token_file;
     unsigned port, agent_port; /* port 0: no endpoint */
     double timeout_s;
     char available_when_donor, available_when_read_only; /* the server's my_bool */

@@ -5,6 +5,7 @@
 #include "plugin/status/reader.h"
 #include "plugin/status/symbols.h"
 
+#include "plugin/health/token.h"
 #include "wsrep/base/disabled.h"
 
 #include <dlfcn.h>
@@ -93,7 +94,7 @@ static struct st_mysql_show_var vars[] = {
 
 static struct endpoint_options endpoint;
 
-static char *health_listen, *health_disabled_file;
+static char *health_listen, *health_disabled_file, *health_token_file;
 static MYSQL_SYSVAR_UINT(health_port, endpoint.port, PLUGIN_VAR_RQCMDARG | PLUGIN_VAR_READONLY,
                          "HTTP port of the health endpoint; 0 turns the endpoint off", NULL, NULL,
                          0, 0, 65535, 1);
@@ -108,6 +109,11 @@ static MYSQL_SYSVAR_STR(health_disabled_file, health_disabled_file,
                         PLUGIN_VAR_RQCMDARG | PLUGIN_VAR_READONLY,
                         "Report the node as down while this file exists", NULL, NULL,
                         LS_DISABLED_FILE);
+static MYSQL_SYSVAR_STR(health_token_file, health_token_file,
+                        PLUGIN_VAR_RQCMDARG | PLUGIN_VAR_READONLY,
+                        "File with the token for which the health endpoint shows names of tables "
+                        "and accounts",
+                        NULL, NULL, LS_HEALTH_TOKEN_FILE);
 static MYSQL_SYSVAR_DOUBLE(
     health_timeout, endpoint.timeout_s, PLUGIN_VAR_RQCMDARG | PLUGIN_VAR_READONLY,
     "Report the node as down if its status takes longer than this many seconds", NULL, NULL, 1, 0.1,
@@ -128,6 +134,7 @@ static struct st_mysql_sys_var *settings[] = {
     MYSQL_SYSVAR(health_agent_port),
     MYSQL_SYSVAR(health_listen),
     MYSQL_SYSVAR(health_disabled_file),
+    MYSQL_SYSVAR(health_token_file),
     MYSQL_SYSVAR(health_timeout),
     MYSQL_SYSVAR(health_available_when_donor),
     MYSQL_SYSVAR(health_available_when_read_only),
@@ -142,6 +149,7 @@ static int start(void *unused)
     (void)unused;
     endpoint.listen = health_listen;
     endpoint.disabled_file = health_disabled_file;
+    endpoint.token_file = health_token_file;
     if (!endpoint_start(&endpoint, why, sizeof(why))) {
         my_printf_error(ER_UNKNOWN_ERROR,
                         "lockstep_status: cannot start the health endpoint%s: %s. The status "

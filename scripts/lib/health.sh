@@ -1,7 +1,7 @@
 # The health endpoint beside a server.
 #
 # health_start I [ARG...]   the daemon for node I, on the node's health and agent ports
-# health_get I PATH         the body; health_code I PATH [ARG...] the status of HTTP
+# health_get I PATH         the body, for a holder of HEALTH_TOKEN; health_code I PATH [ARG...] the status of HTTP
 # health_agent I            what the agent-check says
 # in_space I COMMAND...     in node I's network namespace, if it has one; as ourselves. into_space takes
 #                           the place of this (sub)shell, so that $! is the command
@@ -10,6 +10,7 @@
 
 LS_PLUGIN=
 : "${HEALTH:=$(dirname "$PROVIDER")/lockstep-health}"
+HEALTH_TOKEN=$(head -c 16 /dev/urandom | od -An -tx1 | tr -d ' ')
 
 in_space() {
     local i=$1
@@ -23,11 +24,15 @@ into_space() {
     exec ${LS_SPACE[$i]:+nsenter "--net=/run/netns/${LS_SPACE[$i]}"} "$@"
 }
 
+health_make_token() { echo "$HEALTH_TOKEN" >"$LS_WORK/health.token" && chmod a+r "$LS_WORK/health.token"; }
+
 health_start() {
     local i=$1
     shift
     [ -x "$HEALTH" ] || die "no health daemon at $HEALTH (scripts/build makes it)"
     [ -e "$LS_WORK/health" ] || cp "$HEALTH" "$LS_WORK/health"
+    health_make_token
+    ! "$LS_WORK/health" --help | grep -q token-file || set -- --token-file "$LS_WORK/health.token" "$@"
     (LS_IN_SPACE=${LS_SPACE[$i]:-} as_server setsid "$LS_WORK/health" --port "$(node_health_port "$i")" \
         --agent-port "$(node_agent_port "$i")" --socket "$(node_dir "$i")/sock" --user app \
         ${IDENTIFIED:+--password-file "$LS_WORK/profile/password"} \
@@ -44,7 +49,7 @@ health_stop() {
 }
 
 health_url() { echo "http://$(node_host "$1"):$(node_health_port "$1")$2"; }
-health_get() { in_space "$1" curl --silent --max-time 5 "$(health_url "$1" "$2")"; }
+health_get() { in_space "$1" curl --silent --max-time 5 --oauth2-bearer "$HEALTH_TOKEN" "$(health_url "$1" "$2")"; }
 health_code() {
     local i=$1 path=$2
     shift 2
@@ -66,8 +71,10 @@ with_plugin() {
     [ -r "$plugin" ] || plugin=$LS_ROOT/build/lockstep_status.so
     mkdir "$LS_WORK/plugins" && cp "$plugin" $(profile_plugins) "$LS_WORK/plugins/" && chmod -R a+rX "$LS_WORK/plugins" || return 1
     LS_PLUGIN=yes
+    health_make_token
     NODE_CNF="plugin-dir=$LS_WORK/plugins
 plugin-load-add=lockstep_status
+loose-lockstep-health-token-file=$LS_WORK/health.token
 $NODE_CNF"
 }
 

@@ -32,7 +32,7 @@ for i in 1 2 3; do
 done
 must browser_start 4
 must browser_screen 1240 900 light
-must browser_open "$(health_url 1 /ui)"
+must browser_open "$(health_url 1 "/ui#token=$HEALTH_TOKEN")"
 sleep 62 # the charts fill
 must browser_eval 'document.querySelector("#span input").click()' >/dev/null # shows the last minute
 sleep 1

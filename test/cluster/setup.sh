@@ -12,7 +12,7 @@ runs() { exits_with "$1" on "$2" lockstepctl "${@:3}" </dev/null; }
 query() { on "$1" mariadb -Ne "$2"; }
 has_rows() { [ "$(query "$1" "SET wsrep_sync_wait=1; SELECT GROUP_CONCAT(id ORDER BY id) FROM shop.item" 2>&1)" = "$2" ]; }
 status_of() { query "$1" "SHOW STATUS LIKE '$2'" | cut -f 2; }
-invitation() { on "$1" lockstepctl invite "${@:2}" | sed -n "s/^lockstepctl join '\?\([^']*\).*/\1/p"; }
+invitation() { on "$1" lockstepctl invite "${@:2}" | sed -n "s/^lockstepctl join [-< ]*'\?\([^']*\).*/\1/p"; }
 listening() { [ -n "$(in_space "$1" ss -Hltn "sport = :$2")" ]; }
 block() { in_space "$1" nft "add table ip t$2; add chain ip t$2 c { type filter hook input priority 0; }; add rule ip t$2 c iifname eth0 tcp dport $2 reject"; }
 unblock() { in_space "$1" nft "delete table ip t$2"; }
@@ -163,7 +163,7 @@ setup_arbitrator() {
     for step in "${CERTIFICATES[@]}" 'rename /etc/default/garb' 'spawn .*(start garb|garb-systemd)'; do
         expect "killed at: $step" killed_at 4 "$step" join "$word"
     done
-    must exits_with 0 on 4 lockstepctl join - <<<"lockstepctl join '$word'"
+    must exits_with 0 on 4 lockstepctl join - <<<"lockstepctl join - <<<'$word'"
     expect "it joins, with the line on standard input" ctl_said "has joined cluster .* as an arbitrator"
     expect "under its name" eval "status_of 1 lockstep_members | grep -q 'db4: Synced'"
     expect "init leaves its CA alone" refuses 4 4 "is an arbitrator" init other --address "${LS_HOST[4]}:4700"
@@ -206,6 +206,8 @@ setup_without_first_node() {
         "not [f for f in j['findings'] if f['severity'] != 'note' and f['check'] not in ('sync-time', 'round-trip', 'disk-space', 'flow-control')]"
     for i in 1 2 3; do
         expect "db$i serves the page" in_space 4 curl -sf -m 20 -o /dev/null "http://${LS_HOST[$i]}:9200/ui"
+        expect_same "  and takes db1's token" right "$(in_space 4 curl -s -m 20 --oauth2-bearer "$(on 1 lockstepctl page | cut -d = -f 2)" \
+            "http://${LS_HOST[$i]}:9200/health" | jq -r .token)"
     done
 }
 

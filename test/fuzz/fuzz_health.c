@@ -116,9 +116,12 @@ static void check_page(const struct ls_health *h, enum ls_health_page page,
                        const struct ls_health_sample *s, const struct ls_health_verdict *v)
 {
     struct ls_health_reply r;
+    const struct ls_health_query query = {.donor_warns = v->donor,
+                                          .drains = v->answers,
+                                          .token = page == LS_HEALTH_REPORT ? LS_TOKEN_RIGHT
+                                                                            : LS_TOKEN_NONE};
 
-    ls_health_render(
-        h, page, (struct ls_health_query){.donor_warns = v->donor, .drains = v->answers}, s, &r);
+    ls_health_render(h, page, query, s, &r);
     LS_ASSERT(r.body != NULL && strlen(r.body) == r.size);
     LS_ASSERT(r.status == 200 || r.status == 503 || (r.status == 404 && v->answers) ||
               (r.status == 429 && v->donor && page != LS_HEALTH_WRITER));

@@ -133,8 +133,10 @@ enum ls_rc ls_setup_enrol(const struct ls_invitation *in, enum ls_enrol_step ste
     enum ls_rc rc = ls_setup_is_host(m->address.host)
                         ? fill_request(in, ca, m, &request, err)
                         : ls_error_set(err, LS_E_INVAL, "Give --address for this machine");
-    if (step == LS_ENROL_ASK_FOR_BACKUPS) {
-        ls_text_copy(request.public_key, sizeof(request.public_key), LS_ENROL_WANTS_BACKUPS);
+    if (step == LS_ENROL_ASK_FOR_BACKUPS || step == LS_ENROL_ASK_FOR_TOKEN) {
+        ls_text_copy(request.public_key, sizeof(request.public_key),
+                     step == LS_ENROL_ASK_FOR_TOKEN ? LS_ENROL_WANTS_TOKEN
+                                                    : LS_ENROL_WANTS_BACKUPS);
     }
     if (rc == LS_OK && request.probe) {
         rc = ls_listen_open("", m->address.port, PROBE_BACKLOG, &listener, &port, err);

@@ -10,6 +10,7 @@ enum ls_enrol_step {
     LS_ENROL_ASK_AND_PROBE, /* also listens at m's port, to see whether the inviter reaches it */
     LS_ENROL_REDEEM,
     LS_ENROL_ASK_FOR_BACKUPS, /* after that */
+    LS_ENROL_ASK_FOR_TOKEN,
 };
 
 /* Sends one request, once the inviter has proved the invitation's CA. If m has no host, it gets

@@ -41,12 +41,14 @@ struct ls_enrol_request {
     uint8_t claim[LS_X509_DIGEST_SIZE];
     char name[LS_SETUP_NAME_SIZE];
     struct ls_address address; /* for replication */
-    char public_key[1024];     /* with redeem; otherwise "" or LS_ENROL_WANTS_BACKUPS */
+    char public_key[1024];     /* with redeem; otherwise "" or one of LS_ENROL_WANTS_* */
 };
 
 /* Asks for the set-up of the backups, in place of the answer's chain. Only the machine that has
  * redeemed the invitation gets it. */
 #define LS_ENROL_WANTS_BACKUPS "backups"
+/* The same for the token of the health endpoint. */
+#define LS_ENROL_WANTS_TOKEN "token"
 
 enum ls_enrol_result {
     LS_ENROL_OK,

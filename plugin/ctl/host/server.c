@@ -5,6 +5,7 @@
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/host/node_files.h"
 #include "plugin/ctl/host/option_place.h"
+#include "plugin/ctl/host/page_token.h"
 #include "plugin/ctl/host/service.h"
 #include "plugin/ctl/host/tls_use.h"
 #include "plugin/ctl/os/host.h"
@@ -204,9 +205,19 @@ enum ls_rc ls_local_server_verify(const struct ls_ctl_node *n, const struct ls_s
 void ls_local_server_show_page(const struct ls_ctl_node *n, const struct ls_setup_member *m)
 {
     struct ls_address page = m->address;
+    const char *path = ls_page_token_path(n);
+    char token[LS_HEALTH_TOKEN_SIZE] = "";
+    struct ls_error err;
 
+    if (!ls_ctl_common.dry_run &&
+        ((!ls_file_exists(path) && ls_page_token_store(path, NULL, &err) != LS_OK) ||
+         ls_health_token_read(path, token, &err) != LS_OK)) {
+        ls_ctl_warn("The health endpoint hides all names: %s. Run 'lockstepctl page'", err.text);
+    }
     page.port = (uint16_t)ls_ctl_json_number(n->variables, "lockstep_health_port", 0);
     if (page.port != 0) {
-        ls_ctl_say(LS_CTL_PLAIN, "Live page: http://%s/ui", ls_setup_address(&page).text);
+        LS_AUTO char *link = ls_page_token_link(&page, token);
+
+        ls_ctl_say(LS_CTL_PLAIN, "Live page: %s", link);
     }
 }

@@ -32,6 +32,7 @@ enum ls_rc ls_local_server_add_sst_account(struct ls_ctl_node *n, struct ls_erro
 enum ls_rc ls_local_server_verify(const struct ls_ctl_node *n, const struct ls_setup_member *m,
                                   struct ls_error *err);
 /* Prints the address of its live page, if it has one. */
+/* Makes the endpoint's token first, if there is none. */
 void ls_local_server_show_page(const struct ls_ctl_node *n, const struct ls_setup_member *m);
 
 #endif

@@ -5,6 +5,7 @@ import { byId } from "./dom.js";
 import { History } from "./history.js";
 import { showMembers } from "./members.js";
 import { showConflicts, showEvents, showHeader, showJobs, showSummary, showWork } from "./panels.js";
+import { credentials } from "./token.js";
 
 const INTERVAL_MS = 1000;
 const TIMEOUT_MS = 3000;
@@ -31,7 +32,8 @@ async function fetchJson(route) {
     const abort = new AbortController();
     const timer = setTimeout(() => abort.abort(), TIMEOUT_MS);
     try {
-        return await (await fetch(route, { cache: "no-store", signal: abort.signal })).json();
+        const answer = await fetch(route, { cache: "no-store", headers: credentials(), signal: abort.signal });
+        return await answer.json();
     } catch (error) {
         return null;
     } finally {

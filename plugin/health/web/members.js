@@ -2,6 +2,7 @@
 import { SYMBOLS, byId, html, svg, update } from "./dom.js";
 import { nodeName } from "./findings.js";
 import { UNKNOWN, bytes, count, duration, milliseconds, moment } from "./format.js";
+import { fragment } from "./token.js";
 
 /**
  * @typedef {object} Shown
@@ -169,7 +170,8 @@ function nameOrLink(member) {
     if (member.self || host === null || !member.health_port) {
         return html("bdi", {}, member.name);
     }
-    return html("a", { href: `http://${host[1]}:${Number(member.health_port)}/ui` }, html("bdi", {}, member.name));
+    const href = `http://${host[1]}:${Number(member.health_port)}/ui${fragment()}`;
+    return html("a", { href }, html("bdi", {}, member.name));
 }
 
 /**

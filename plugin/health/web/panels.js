@@ -17,6 +17,13 @@ function empty(text) {
     return html("p", { class: "empty" }, text);
 }
 
+/** @type {Record<string, string>} */
+const WHY_HIDDEN = {
+    none: "Names of tables and accounts are hidden. Open the link that 'lockstepctl page' prints.",
+    wrong: "Names are hidden, because this node has another token. Open the link that 'lockstepctl page' prints there.",
+    unset: "Names are hidden, because this node cannot read its token. Run 'lockstepctl page' there.",
+};
+
 /** @param {View} view */
 export function showHeader(view) {
     const cluster = view.known && view.known.cluster_name;
@@ -25,6 +32,7 @@ export function showHeader(view) {
     const last = view.known === null ? "No data" : `No data since ${clock(view.knownTime)}`;
     update(byId("updated"), html("span", { class: `state ${fresh ? "good" : "bad"}` },
         fresh ? `Updated ${clock(view.knownTime)}` : last));
+    update(byId("token"), WHY_HIDDEN[(view.known && view.known.token) || ""] || null);
     document.body.dataset.contact = view.contact;
 }
 

@@ -106,6 +106,7 @@ interface Report {
     answers: boolean;
     donor: boolean;
     disabled: boolean;
+    token?: string;
     reasons: string[];
     problems: Problem[];
     summary?: { title: string; detail: string };

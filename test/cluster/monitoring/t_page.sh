@@ -45,6 +45,10 @@ trickle() {
 say "  all is well"
 must browser_open "$(health_url 1 /ui/)"
 expect "the summary says so" all_well
+expect "without the token it says that names are hidden" shows '#token' "lockstepctl page"
+must browser_open "$(health_url 1 "/ui#token=$HEALTH_TOKEN")"
+expect "the link's token leaves the address bar, and counts" wait_until 10 browser_true \
+    'location.hash === "" && document.querySelector("#token").textContent === ""'
 expect "and so does the title" browser_true 'document.title.includes("All 3 nodes are synced")'
 expect "the picture has three nodes, one of them the writer" browser_true \
     'document.querySelectorAll(".node.good").length === 3 && document.querySelectorAll(".node.writer").length === 1'
@@ -146,7 +150,7 @@ node_launch 3
 expect "its SST shows progress" shows '#work' "^SST to $MARKUP [0-9]+% · [1-9].* of about .*/s"
 expect "and the paused donor is no fault" level_is warning
 picture sst
-must browser_open "$(health_url 2 /ui)"
+must browser_open "$(health_url 2 "/ui#token=$HEALTH_TOKEN")"
 expect "a third node shows the progress too" shows '#work' "^SST from node1 to $MARKUP [0-9]+% · [1-9].* of about "
 must browser_open "$(health_url 1 /ui)"
 must space_widen 3
@@ -176,9 +180,9 @@ expect "it recovers without a reload" all_well
 kill "$writer" 2>/dev/null
 
 say "  the daemon's page"
-must browser_open "$(health_url 2 /ui)"
+must browser_open "$(health_url 2 "/ui#token=$HEALTH_TOKEN")"
 expect "all is well" all_well
-expect "it links to a member's own page" browser_true 'document.querySelector("#members a").href === arguments[0]' "$(health_url 1 /ui)"
+expect "it links to a member's own page" browser_true 'document.querySelector("#members a").href === arguments[0]' "$(health_url 1 "/ui#token=$HEALTH_TOKEN")"
 must arbitrator_launch 4
 expect "an arbitrator has its role" shows '#members tbody' 'Synced arbitrator'
 picture arbitrator

@@ -11,7 +11,7 @@ must cluster_start 2
 must ahead_table
 must health_start 2
 must browser_start 3
-must browser_open "$(health_url 2 /ui/)"
+must browser_open "$(health_url 2 "/ui/#token=$HEALTH_TOKEN")"
 reads() { [[ $(browser_text "$1") =~ $2 ]]; }
 shows() { wait_until 60 reads "$@" || ! browser_text "$1"; }
 

@@ -25,7 +25,7 @@ must until_true by_proxy "DO 1"
     sleep 0.3
 done) >"$LS_WORK/sales" 2>&1 9>&- &
 application=$!
-page_of() { on "$1" curl -s "http://127.0.0.1:9200$2"; }
+page_of() { on "$1" curl -s --oauth2-bearer "$(on "$1" cat /etc/mysql/lockstep-health.token)" "http://127.0.0.1:9200$2"; }
 page_has() { page_of "$1" "$2" | grep -qE "$3"; }
 is_healthy() { on "$1" lockstepctl status >"$LS_WORK/output" 2>&1 && page_has "$1" /metrics '^lockstep_healthy 1'; }
 

@@ -13,6 +13,7 @@
 #include "plugin/ctl/host/join_requirements.h"
 #include "plugin/ctl/host/node_options.h"
 #include "plugin/ctl/host/open_invitations.h"
+#include "plugin/ctl/host/page_token.h"
 #include "plugin/ctl/host/tls_trust.h"
 #include "plugin/ctl/os/pinned.h"
 #include "plugin/records/job.h"
@@ -152,6 +153,16 @@ static void describe_backups(const struct ls_enrol_request *r, struct ls_enrol_a
     }
 }
 
+/* Nothing if this node has none. */
+static void describe_token(struct ls_enrol_answer *a)
+{
+    LS_AUTO_NODE struct ls_ctl_node *n = ls_ctl_first_node();
+
+    (void)ls_ctl_connect(n);
+    memset(a->chain, 0, sizeof(a->chain));
+    (void)ls_health_token_read(ls_page_token_path(n), a->chain, NULL);
+}
+
 static void answer(const struct ls_enrol_request *r, struct ls_enrol_answer *a)
 {
     struct ls_ledger_entry e;
@@ -166,9 +177,12 @@ static void answer(const struct ls_enrol_request *r, struct ls_enrol_answer *a)
                (describe(r, a, &err) != LS_OK || (r->redeem && redeem(r, &e, a, &err) != LS_OK))) {
         a->result = LS_ENROL_REFUSED;
         ls_text_copy(a->reason, sizeof(a->reason), err.text);
-    } else if (e.result == LS_ENROL_OK && e.used && !e.arbitrator && !r->redeem &&
-               strcmp(r->public_key, LS_ENROL_WANTS_BACKUPS) == 0) {
-        describe_backups(r, a);
+    } else if (e.result == LS_ENROL_OK && e.used && !e.arbitrator && !r->redeem) {
+        if (strcmp(r->public_key, LS_ENROL_WANTS_BACKUPS) == 0) {
+            describe_backups(r, a);
+        } else if (strcmp(r->public_key, LS_ENROL_WANTS_TOKEN) == 0) {
+            describe_token(a);
+        }
     }
     ls_mutex_unlock(&one_at_a_time);
     a->reached = a->result == LS_ENROL_OK && r->probe &&

@@ -14,12 +14,14 @@
 #include "plugin/ctl/host/node_files.h"
 #include "plugin/ctl/host/node_options.h"
 #include "plugin/ctl/host/option_effect.h"
+#include "plugin/ctl/host/page_token.h"
 #include "plugin/ctl/host/proxy_advice.h"
 #include "plugin/ctl/host/server.h"
 #include "plugin/ctl/host/service.h"
 #include "plugin/ctl/host/tls_renewal.h"
 #include "plugin/ctl/os/host.h"
 #include "plugin/ctl/os/input.h"
+#include "plugin/ctl/os/terminal.h"
 #include "wsrep/base/alloc.h"
 #include "wsrep/os/file.h"
 
@@ -142,12 +144,29 @@ static enum ls_ctl_exit finish(struct ls_ctl_node *n, const struct ls_setup_memb
     return LS_CTL_OK;
 }
 
+/* If the inviter has none, this node gets one of its own. */
+static void fetch_token(const struct ls_invitation *in, const struct ls_setup_ca *ca,
+                        struct ls_setup_member *m)
+{
+    LS_AUTO struct ls_enrol_answer *answer = ls_alloc(sizeof(*answer));
+    struct ls_error err;
+
+    if (ls_setup_enrol(in, LS_ENROL_ASK_FOR_TOKEN, ca, m, answer, &err) != LS_OK ||
+        (ls_health_token_is_valid(answer->chain) &&
+         ls_page_token_store(LS_HEALTH_TOKEN_FILE, answer->chain, &err) != LS_OK)) {
+        ls_ctl_warn("Cannot get the token of the live page: %s. Give the output of 'lockstepctl "
+                    "page' on another node to 'lockstepctl page --set-token' here",
+                    err.text);
+    }
+}
+
 static enum ls_rc redeem(const struct ls_invitation *in, struct ls_setup_ca *ca,
                          struct ls_setup_member *m, struct ls_enrol_answer *answer,
                          struct ls_error *err)
 {
     LS_TRY(ls_setup_enrol_redeem(in, ca, m, answer, err));
     ls_join_backups_fetch(in, ca, m);
+    fetch_token(in, ca, m);
     return LS_OK;
 }
 
@@ -382,6 +401,7 @@ static enum ls_rc read_invitation(const struct ls_ctl_list *arguments, struct ls
 
     if (arguments->count == 1 && strcmp(arguments->items[0], "-") == 0) {
         rc = ls_service_read_input("/dev/stdin", INPUT_MAX_BYTES, &text.text, &text.size, err);
+        ls_terminal_take_input();
     } else {
         for (size_t i = 0; i < arguments->count; i++) {
             ls_ctl_buf_add(&text, "%s ", arguments->items[i]);
