@@ -364,6 +364,7 @@ INLINE void check_objects()
     FIELD(ls_server_net, buffer_end, NET, buff_end);
     FIELD(ls_server_net, packet, NET, read_pos);
     FIELD(ls_server_net, fd, NET, fd);
+    FIELD(ls_server_net, packet_number, NET, pkt_nr);
     FIELD(ls_server_net, server_status, NET, return_status);
     FIELD(ls_server_net, connection, NET, thd);
     FIELD_FROM(ls_server_statement, id, Statement, id, AT(Statement, id));

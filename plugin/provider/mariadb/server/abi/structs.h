@@ -184,7 +184,8 @@ struct ls_server_net {
     const unsigned char *packet; /* the last one that was read */
     int fd;
     unsigned long unused_sizes[6];
-    unsigned unused_counters[6];
+    unsigned packet_number;
+    unsigned unused_counters[5];
     const unsigned *server_status;
     unsigned char unused_flags[7];
     const void *connection;

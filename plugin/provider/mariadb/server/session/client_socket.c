@@ -9,9 +9,12 @@
 #include "wsrep/os/foreign.h"
 #include "wsrep/os/hang_up.h"
 
+#include <stdatomic.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <string.h>
+
+static _Atomic size_t net_at; /* in any connection; 0: not found yet */
 
 /* Copies the connection's NET, which points to the connection and to a field of it. */
 static bool find_net(const char *connection, struct ls_server_net *out)
@@ -24,6 +27,7 @@ static bool find_net(const char *connection, struct ls_server_net *out)
             (uintptr_t)out->server_status - (uintptr_t)connection < size) {
             int fd = -1;
 
+            atomic_store(&net_at, at);
             (void)ls_foreign_peek(out->vio, &fd, sizeof(fd));
             return fd > 0 && fd == out->fd;
         }
@@ -47,6 +51,20 @@ bool ls_client_socket_close_any_after_answer(void)
     struct ls_server_net net;
 
     return connection != NULL && find_net(connection, &net) && ls_hang_up_any_after_answer(net.fd);
+}
+
+/* The request was packet 0. One of 16 MiB or more has further ones, and counts as answered. */
+bool ls_client_socket_has_answered(void)
+{
+    const char *connection = ls_server_connection();
+    struct ls_server_net net;
+
+    if (connection != NULL && atomic_load(&net_at) == 0) {
+        (void)find_net(connection, &net);
+    }
+    const size_t at = atomic_load(&net_at);
+    return connection != NULL && at != 0 &&
+           ((const struct ls_server_net *)(const void *)(connection + at))->packet_number > 1;
 }
 
 const void *ls_client_socket_packet(size_t *size)
