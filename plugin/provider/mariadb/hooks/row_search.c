@@ -20,6 +20,7 @@
 #include "plugin/provider/mariadb/server/abi/series.h"
 #include "plugin/provider/mariadb/server/abi/server.h"
 #include "plugin/provider/mariadb/server/abi/symbols.h"
+#include "plugin/provider/mariadb/server/checks/row_faults.h"
 #include "plugin/provider/mariadb/server/locks/lock_holders.h"
 #include "plugin/provider/mariadb/server/locks/table_locks.h"
 #include "plugin/server/constants.h"
@@ -238,6 +239,9 @@ static int open_partitions(void *handler, bool resumes)
 
 static int init_partitions(void *handler, bool scans)
 {
+    if (scans && !ls_row_faults_guard_copy(handler)) {
+        return LS_HA_ERR_INTERNAL_ERROR;
+    }
     if (!scans || !is_row_search()) {
         partitions.handler = partitions.handler == handler ? NULL : partitions.handler;
         return usual.init_partitions(handler, scans);

@@ -128,3 +128,26 @@ int ls_row_faults_fail_replacement(int error)
                                      "parent. Add the parent, or remove the row from the file");
     return LS_HA_ERR_INTERNAL_ERROR;
 }
+
+/* The server weakens its lock once the scan has begun. A request with another duration gets a lock
+ * of its own, at once, which lasts until the statement ends. */
+bool ls_row_faults_guard_copy(const void *handler)
+{
+    const struct ls_symbols *s = &ls_symbols;
+    struct ls_server_request request = {0};
+    struct ls_piece name[2];
+
+    if (ls_session_command() != LS_COMMAND_ALTER_TABLE || ls_server_holds_table_locks() ||
+        s->lock_context == NULL || s->init_request == NULL || s->try_lock == NULL ||
+        ls_open_table_name(handler, name) != LS_OPEN_TABLE_PERMANENT) {
+        return true;
+    }
+    void *context = s->lock_context(ls_server_connection());
+    if (!s->owns_lock(context, LS_MDL_KEY_TABLE, name[0].data, name[1].data,
+                      LS_MDL_SHARED_NO_WRITE)) {
+        return true;
+    }
+    s->init_request(&request, LS_MDL_KEY_TABLE, name[0].data, name[1].data, LS_MDL_SHARED_NO_WRITE,
+                    LS_MDL_STATEMENT, __FILE__, __LINE__);
+    return !s->try_lock(context, &request);
+}

@@ -24,4 +24,9 @@ bool ls_row_faults_update_skips_parents(const void *handler, const void *before,
 /* Returns the error with which such a REPLACE ends, if its insert has failed with `error`. */
 int ls_row_faults_fail_replacement(int error);
 
+/* Keeps writers out of a partitioned table that this thread's ALTER TABLE is about to copy. MariaDB
+ * 11 would let them in, and put their rows into the copy even if they are rolled back. Call it when
+ * the handler of all partitions begins a scan. Returns false if the statement must fail. */
+bool ls_row_faults_guard_copy(const void *handler);
+
 #endif
