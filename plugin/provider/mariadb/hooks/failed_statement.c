@@ -85,6 +85,19 @@ static void end_stray_transaction(void *connection)
     }
 }
 
+/* The server does not show whether InnoDB has used the lack of checks. */
+static bool may_undo_earlier_rows(void *connection)
+{
+    const long long unchecked = LS_OPTION_NO_FOREIGN_KEY_CHECKS | LS_OPTION_RELAXED_UNIQUE_CHECKS;
+    uint64_t size = 0;
+
+    return connection != NULL && ls_symbols.test_options(connection, unchecked) == unchecked &&
+           ls_server_is_in_transaction() && ls_symbols.is_local(connection) &&
+           ls_symbols.replicates != NULL && ls_symbols.replicates(connection) &&
+           ((ls_symbols.streams != NULL && ls_symbols.streams(connection)) ||
+            !ls_failed_statement_cache_size(connection, &size) || size > 0);
+}
+
 /* The server has truncated its row events by now. The abort comes before InnoDB frees the rows, so
  * that the rollback fragment precedes other writes to them. It does nothing to a transaction that
  * is rolled back anyway. */
@@ -92,14 +105,16 @@ static int roll_back(uintptr_t a, uintptr_t b, uintptr_t c)
 {
     void *connection = ls_server_connection();
     bool has_savepoint = connection != NULL && connection_with_savepoint == connection;
+    const bool is_of_statement = (uint8_t)(ls_series()->has_participants ? b : c) == 0;
 
     if (has_savepoint) {
         connection_with_savepoint = NULL;
     }
-    if (has_savepoint || has_lost_sent_rows(connection)) {
+    if (has_savepoint || has_lost_sent_rows(connection) ||
+        (is_of_statement && may_undo_earlier_rows(connection))) {
         ls_symbols.abort_self(connection);
     }
-    if ((uint8_t)(ls_series()->has_participants ? b : c) == 0) { /* only the statement */
+    if (is_of_statement) {
         end_stray_transaction(connection);
     }
     ls_first_attempt_note();
@@ -258,6 +273,24 @@ void ls_failed_statement_end_transaction(void *connection)
     if (connection != NULL && ls_symbols.request_rollback != NULL) {
         ls_symbols.request_rollback(connection, true);
         ls_server_interrupt(connection);
+    }
+}
+
+/* A killed statement has no error yet, and must not go on to commit its row events. */
+void ls_failed_statement_roll_back_early(void)
+{
+    void *connection = ls_server_connection();
+
+    if (innodb_rollback == NULL) {
+        return;
+    }
+    if (ls_session_error() == 0) {
+        ls_symbols.abort_self(connection);
+    }
+    if (ls_series()->has_participants) {
+        (void)innodb_rollback((uintptr_t)connection, false, 0);
+    } else {
+        (void)innodb_rollback((uintptr_t)places.innodb, (uintptr_t)connection, false);
     }
 }
 
