@@ -12,7 +12,7 @@ struct ls_first_event_rules {
 
 /* Adds such an event to each statement that maps several tables, of which one matters, and that
  * deletes or updates rows but begins with another kind of event. A statement that both deletes and
- * updates gets one, a deletion, only if it begins with an insert. Returns a copy for
+ * updates is first cut into statements that do only one of these. Returns a copy for
  * ls_spill_free(). NULL: there is no such statement, or memory is short. */
 void *ls_first_events_add(struct ls_piece events, const struct ls_first_event_rules *rules,
                           size_t *size);
