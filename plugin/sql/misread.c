@@ -178,3 +178,20 @@ bool ls_sql_updates_join(const struct ls_sql_text *text)
     return st.verb == LS_VERB_UPDATE && ls_lexer_seek(&st.body, ",|JOIN|STRAIGHT_JOIN|SET") &&
            !ls_lexer_is(&st.body, "SET");
 }
+
+bool ls_sql_identifies_current_user(const struct ls_sql_text *text)
+{
+    struct ls_statement st = ls_statement_parse(text);
+
+    return st.verb == LS_VERB_ALTER && st.target == LS_ON_USER &&
+           ls_lexer_seek(&st.at_target, "CURRENT_USER IDENTIFIED|CURRENT_USER ( ) IDENTIFIED");
+}
+
+/* A later AUTO would be a name, in a list of partitions or in a query. */
+bool ls_sql_adds_partitions_itself(const struct ls_sql_text *text)
+{
+    struct ls_statement st = ls_statement_parse(text);
+
+    return st.target == LS_ON_TABLE && ls_lexer_seek_outer(&st.body, "PARTITION BY SYSTEM_TIME") &&
+           ls_lexer_seek_outer(&st.body, "AUTO|SELECT") && ls_lexer_is(&st.body, "AUTO");
+}

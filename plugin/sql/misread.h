@@ -22,6 +22,16 @@ bool ls_sql_gives_options(const struct ls_sql_text *text, bool defaults_to_innod
 /* Whether it is ALTER TABLE ... DISCARD TABLESPACE or IMPORT TABLESPACE. */
 bool ls_sql_swaps_tablespace(const struct ls_sql_text *text);
 
+/* Whether it is ALTER USER, and gives CURRENT_USER a password or another way to log in. The server
+ * ignores that, unless the account is named. */
+bool ls_sql_identifies_current_user(const struct ls_sql_text *text);
+
+/* Whether it gives a table PARTITION BY SYSTEM_TIME ... AUTO. */
+bool ls_sql_adds_partitions_itself(const struct ls_sql_text *text);
+#define LS_SQL_AUTOMATIC_PARTITIONS                                                                \
+    "With AUTO, a write that is rolled back would add a partition on its own node only. Leave "    \
+    "AUTO out, and add partitions with ALTER TABLE"
+
 /* What the events before a logged statement tell an applier. */
 struct ls_sql_context {
     bool user_variables, last_insert_id, seeds;

@@ -239,6 +239,16 @@ static enum ls_unsafety examine(const struct ls_sql_text *text, const wsrep_key_
     struct ls_table_name table;
     char file[NAME_MAX + 1];
 
+    if (ls_sql_identifies_current_user(text)) {
+        snprintf(reason, LS_UNSAFE_REASON_SIZE,
+                 "The server ignores IDENTIFIED for CURRENT_USER, so only the other nodes would "
+                 "change the login. Name the account, or use SET PASSWORD");
+        return LS_UNSAFE;
+    }
+    if (ls_sql_adds_partitions_itself(text)) {
+        snprintf(reason, LS_UNSAFE_REASON_SIZE, LS_SQL_AUTOMATIC_PARTITIONS);
+        return LS_UNSAFE;
+    }
     if (misreading != NULL) {
         snprintf(reason, LS_UNSAFE_REASON_SIZE, "%s", misreading);
         return LS_UNSAFE;
