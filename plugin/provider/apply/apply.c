@@ -19,6 +19,7 @@
 #include "plugin/provider/ddl/change_statement.h"
 #include "plugin/provider/ddl/dropped_tables.h"
 #include "plugin/provider/ddl/mark.h"
+#include "plugin/provider/ddl/unread_views.h"
 #include "plugin/provider/mariadb/hooks/binlog.h"
 #include "plugin/provider/mariadb/hooks/exempt.h"
 #include "plugin/provider/mariadb/hooks/generated_ids.h"
@@ -261,10 +262,17 @@ static bool attempt_statement(struct ls_provider *p, const struct ls_builder_cal
         t->skipped = true;
         return ls_builder_present_nothing(p, c);
     }
-    return t->finishes && retry->failures == 0
-               ? ls_builder_finish(p, c, t)
-               : ls_apply_present(p, c->recv_ctx, c->handle, c->flags, &c->data, &c->meta,
-                                  c->exit_loop);
+    if (t->finishes && retry->failures == 0) {
+        return ls_builder_finish(p, c, t);
+    }
+    size_t size = 0;
+    void *insisting = ls_unread_views_insist(c->data, &size);
+    const wsrep_buf_t data = insisting != NULL ? (wsrep_buf_t){insisting, size} : c->data;
+    const bool ok =
+        ls_apply_present(p, c->recv_ctx, c->handle, c->flags, &data, &c->meta, c->exit_loop);
+
+    free(insisting);
+    return ok;
 }
 
 static bool present_statement(struct ls_provider *p, const struct ls_builder_call *c,
