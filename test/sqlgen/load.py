@@ -18,6 +18,7 @@ PATIENCE = 0.3  # seconds after which a statement counts as blocked, and other s
 CATCH_UP = 5  # seconds that a fault waits for the steps before it
 LEAD = 8  # steps by which a session of an unpaced case may be ahead
 NOT_READY = 1047
+DRAWN_GLOBALS = ("innodb_default_row_format", "mysql56_temporal_format", "innodb_ft_server_stopword_table")
 # Sessions block each other all the time, so the server must end their waits soon.
 SHORT_WAITS = "SET innodb_lock_wait_timeout = 1, lock_wait_timeout = 2"
 
@@ -39,6 +40,7 @@ def clear(nodes, timeout):
     for node in nodes:
         with node.connect(timeout) as connection:
             query(connection, "SET wsrep_sync_wait = 15")
+            query(connection, f"SET GLOBAL {', GLOBAL '.join(f'{name} = DEFAULT' for name in DRAWN_GLOBALS)}")
             for database in (DATABASE, OTHER_DATABASE):
                 if query(connection, f"SHOW DATABASES LIKE '{database}'"):
                     query(connection, f"DROP DATABASE {database}")

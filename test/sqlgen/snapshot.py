@@ -18,6 +18,7 @@ PROGRAMS = f"""
     SELECT 'database', schema_name, default_collation_name, CONCAT_WS(' ', (SELECT GROUP_CONCAT(table_name ORDER BY 1)
         FROM information_schema.tables WHERE table_schema = '{OTHER_DATABASE}'))
     FROM information_schema.schemata WHERE schema_name = '{OTHER_DATABASE}'"""
+STOP_WORDS = ("who", "about", "lantern")  # two of InnoDB, and one that a case may declare
 
 
 def number(value):
@@ -58,10 +59,21 @@ class Snapshot:
                 self.definitions["table", name] = re.sub(r" AUTO_INCREMENT=\d+", "", text).splitlines()
                 if kind not in ("VIEW", "SEQUENCE") and "ENGINE=InnoDB" in text:
                     self.read_rows(connection, name, columns[name], "WITH SYSTEM VERSIONING" in text)
+                    self.read_unshown(connection, name, text)
             except pymysql.Error as exception:
                 if error_of(exception)[0] >= 2000 and not connection.open:
                     raise
                 self.definitions["table", name] = [f"unreadable: {exception}"]
+
+    def read_unshown(self, connection: pymysql.Connection, name: str, text: str) -> None:
+        """Adds what SHOW CREATE TABLE omits: the real row format, and the words that a full-text index leaves out."""
+        lines = self.definitions["table", name]
+        lines += [f"row format {row[0]}" for row in query(
+            connection, "SELECT row_format FROM information_schema.tables "
+                        f"WHERE table_schema = '{DATABASE}' AND table_name = '{name.encode('latin1').decode()}'")]
+        for columns in re.findall(r"FULLTEXT KEY `\w+` (\([`\w,]+\))", text):
+            lines += [f"{columns} finds {word}" for word in STOP_WORDS if query(
+                connection, f"SELECT 1 FROM {quoted(name)} WHERE MATCH {columns} AGAINST ('{word}' IN BOOLEAN MODE)")]
 
     def read_rows(self, connection, name, columns, is_versioned):
         select = f"SELECT {', '.join(f'`{column}`' for column in columns)}"
