@@ -1,0 +1,18 @@
+/* What the server's public description of this thread's connection says. It serves where the
+ * connection's command and query may not be read, as without patches. */
+#ifndef LS_PROVIDER_MARIADB_SERVER_SESSION_DESCRIPTION_H
+#define LS_PROVIDER_MARIADB_SERVER_SESSION_DESCRIPTION_H
+
+#include <stdbool.h>
+#include <stddef.h>
+
+/* Returns the beginning of the running statement, which lies in `buffer`; "" if there is none. The
+ * description before it takes up to LS_DESCRIPTION_HEAD_SIZE bytes of that. The caller must not
+ * hold the connection's lock. */
+#define LS_DESCRIPTION_HEAD_SIZE 768
+const char *ls_description_statement(char *buffer, size_t size);
+
+/* Whether this is the SQL thread or a worker of an asynchronous replica. */
+bool ls_description_is_of_replica(void);
+
+#endif
