@@ -99,8 +99,8 @@ static wsrep_status_t replay(struct ls_provider *p, const wsrep_ws_handle_t *han
 
     /* After a source's CREATE TABLE ... SELECT has committed, the server fails to commit the
      * position in the same transaction, and asks for this replay. An error would stay with the
-     * replica's thread, which would then skip all DDL without a word. A node without patches cannot
-     * write the position. */
+     * replica's thread, which would then skip all DDL without a word. The position may be one
+     * that this node does not keep. */
     if (trx == NULL && (ls_source_position_make_up() || ls_answer_was_commit(handle->trx_id))) {
         return WSREP_OK;
     }

@@ -1,7 +1,11 @@
 /* See source_position.h. */
 #include "plugin/provider/node/source_position.h"
 
+#include "plugin/binlog/ctas.h"
+#include "plugin/provider/mariadb/server/abi/mirror.h"
 #include "plugin/provider/mariadb/server/abi/server.h"
+#include "plugin/provider/mariadb/server/durability/replica_sql.h"
+#include "plugin/provider/mariadb/server/session/description.h"
 #include "plugin/provider/mariadb/server/session/session.h"
 #include "plugin/provider/node/node.h"
 
@@ -34,6 +38,7 @@ static struct {
     size_t bar_count;
 } state;
 static atomic_bool has_token; /* it is on disk, and stays as it is */
+static atomic_bool suspended;
 static _Thread_local struct ls_server_gtid last_attached;
 
 /* Makes a token if there is none. `lock` is held. */
@@ -102,6 +107,14 @@ void ls_source_position_raise_doubt(enum ls_source_doubt doubt, bool creates)
     ls_mutex_unlock(&lock);
 }
 
+void ls_source_position_lower_doubt(enum ls_source_doubt doubt)
+{
+    ls_mutex_lock(&lock);
+    state.doubt = doubt;
+    (void)save();
+    ls_mutex_unlock(&lock);
+}
+
 void ls_source_position_clear_doubt(void)
 {
     ls_mutex_lock(&lock);
@@ -125,6 +138,11 @@ static struct ls_server_gtid *find_bar(unsigned domain)
     return NULL;
 }
 
+void ls_source_position_suspend(bool is_suspended)
+{
+    atomic_store(&suspended, is_suspended);
+}
+
 void ls_source_position_bar(struct ls_server_gtid applied)
 {
     ls_mutex_lock(&lock);
@@ -142,8 +160,12 @@ void ls_source_position_bar(struct ls_server_gtid applied)
  * connection by file position moves it too. */
 static struct ls_server_gtid barred_upto(struct ls_server_gtid gtid)
 {
-    const bool was_reset = ls_async_replica_position(gtid.domain).number == 0;
     struct ls_server_gtid upto = {0};
+
+    ls_mutex_lock(&lock);
+    const bool has_bar = find_bar(gtid.domain) != NULL;
+    ls_mutex_unlock(&lock);
+    const bool was_reset = has_bar && ls_async_replica_position(gtid.domain).number == 0;
 
     ls_mutex_lock(&lock);
     struct ls_server_gtid *bar = find_bar(gtid.domain);
@@ -193,12 +215,41 @@ static bool refuse(const char *why)
     return false;
 }
 
+/* Returns why a node without patches takes this transaction from no replica, or NULL. To find the
+ * rows of a CREATE TABLE, a worker has moved back in the relay log that all workers share. */
+static const char *obstacle_without_patches(struct ls_piece events)
+{
+    if (!ls_mirror_is_open() || (ls_async_replica_known() && !ls_async_replica_is_by_sql()) ||
+        !ls_description_is_of_replica()) {
+        return NULL;
+    }
+    if (!ls_async_replica_known()) {
+        return "Without patches and without the SQL service, this node could apply it twice after "
+               "a crash. Update MariaDB, or replicate to another node";
+    }
+    if (atomic_load(&suspended)) {
+        return "This node is checking its position after a start. Nothing is lost";
+    }
+    return ls_ctas_is_in(events.data, events.len) && ls_server_is_in_transaction() &&
+                   ls_replica_sql_has_workers()
+               ? "A parallel worker could apply the rows of this CREATE TABLE ... SELECT twice. "
+                 "Nothing is lost. Run: STOP ALL SLAVES; SET GLOBAL slave_parallel_threads = 0; "
+                 "START ALL SLAVES"
+               : NULL;
+}
+
 bool ls_source_position_attach(struct ls_ws_builder *b)
 {
     struct ls_server_gtid gtid;
 
+    const struct ls_piece events = ls_ws_ordered_data(b);
+    const char *obstacle = obstacle_without_patches(events);
+
     last_attached.number = 0;
-    if (!ls_async_replica_known() || !ls_async_replica_ending_gtid(&gtid)) {
+    if (obstacle != NULL) {
+        return refuse(obstacle);
+    }
+    if (!ls_async_replica_known() || !ls_async_replica_ending_gtid(events, &gtid)) {
         return true;
     }
     const struct ls_server_gtid upto = barred_upto(gtid);

@@ -36,8 +36,14 @@ void ls_source_position_close(void);
 enum ls_source_doubt ls_source_position_doubt(void);
 /* Raises the doubt, durably if the file exists or `creates` is set. */
 void ls_source_position_raise_doubt(enum ls_source_doubt doubt, bool creates);
+/* Takes back a doubt that has only covered a change of the position. */
+void ls_source_position_lower_doubt(enum ls_source_doubt doubt);
 /* Resets the doubt, also in the file, unless the last transaction was refused at a bar. */
 void ls_source_position_clear_doubt(void);
+
+/* Has ls_source_position_attach() refuse, or accept again, all of a replica's transactions. It is
+ * for a node that cannot keep its server from starting the replicas. */
+void ls_source_position_suspend(bool is_suspended);
 
 /* Sets a bar: has ls_source_position_attach() refuse this GTID and the earlier ones of its server,
  * until a later one comes or gtid_slave_pos is emptied. */

@@ -1,8 +1,10 @@
 /* See source_start.h. */
 #include "plugin/provider/node/source_start.h"
 
+#include "plugin/provider/mariadb/server/abi/mirror.h"
 #include "plugin/provider/mariadb/server/abi/server.h"
 #include "plugin/provider/mariadb/server/durability/async_replica.h"
+#include "plugin/provider/mariadb/server/durability/replica_sql.h"
 #include "plugin/provider/mariadb/server/sql/local_sql.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/source_position.h"
@@ -14,6 +16,7 @@
 
 #define POLL_US 10000
 #define POLLS_BETWEEN_QUERIES 100
+#define POLLS_BETWEEN_CORRECTIONS 20
 
 static struct {
     bool is_wanted; /* the connections are to be examined */
@@ -28,6 +31,9 @@ static void hold(void)
     if (ls_async_replica_known() && !ls_async_replica_server_has_started()) {
         start.is_wanted = true;
         start.is_held = start.is_held || ls_async_replica_hold();
+        if (ls_async_replica_is_by_sql() && ls_source_position_doubt() != LS_SOURCE_SOUND) {
+            ls_source_position_suspend(ls_mirror_may_have_source());
+        }
     }
 }
 
@@ -47,6 +53,7 @@ void ls_source_start_close(void)
 {
     ls_source_start_halt();
     ls_source_position_close();
+    ls_source_position_suspend(false);
     memset(&start, 0, sizeof(start));
 }
 
@@ -112,6 +119,12 @@ static void bar(void *ctx, struct ls_server_gtid position)
     ls_source_position_bar(position);
 }
 
+static void report_unstarted(const struct ls_source_connection *c, unsigned error)
+{
+    ls_error_log("Cannot start replication from the source '%s' (error %u). Run START SLAVE",
+                 c->name, error);
+}
+
 /* Starts the connections that may start, and leaves the others in the list. Returns their number.
  */
 static size_t start_sound(struct ls_source_connection *list, size_t count)
@@ -135,9 +148,7 @@ static size_t start_sound(struct ls_source_connection *list, size_t count)
                          list[i].name, why);
             list[refused++] = list[i];
         } else if (error != 0) {
-            ls_error_log(
-                "Cannot start replication from the source '%s' (error %u). Run START SLAVE",
-                list[i].name, error);
+            report_unstarted(&list[i], error);
         }
     }
     return refused;
@@ -163,18 +174,95 @@ static size_t keep_stopped(struct ls_source_connection *refused, size_t count)
     return left;
 }
 
-static void *run(void *arg)
+static bool all_use_gtid(const struct ls_source_connection *list, size_t count)
+{
+    while (count > 0 && list[count - 1].uses_gtid) {
+        count--;
+    }
+    return count == 0;
+}
+
+static unsigned stop_all(void)
+{
+    return ls_local_sql_ask("STOP ALL SLAVES", LS_PATIENT, NULL, NULL);
+}
+
+/* SET GLOBAL gtid_slave_pos empties the table first, so the position is unknown meanwhile. */
+static bool correct_position(bool lowers)
+{
+    const enum ls_source_doubt before = ls_source_position_doubt();
+
+    ls_source_position_raise_doubt(LS_SOURCE_UNKNOWN, true);
+    const unsigned error = ls_replica_sql_correct(lowers);
+    if (error != 0) {
+        ls_error_log(
+            "Cannot correct gtid_slave_pos (error %u), so replication stays stopped. Set it "
+            "to the last transaction of the source that the cluster has, and run START SLAVE",
+            error);
+        return false;
+    }
+    ls_source_position_lower_doubt(before);
+    return true;
+}
+
+/* Puts a server that has started its replicas where one would be that has not. A connection by file
+ * position has moved gtid_slave_pos by then, so only a write-set can tell where the data are. */
+static void take_over(void)
+{
+    struct ls_source_connection *list = NULL;
+    size_t count = 0;
+    const bool is_sound = ls_source_position_doubt() == LS_SOURCE_SOUND;
+
+    while (!is_sound && ls_mirror_may_have_source() && !ls_replica_sql_server_accepts() &&
+           pause_for(1)) {
+    }
+    if (is_sound) {
+        start.is_held = false;
+    } else if (ls_mirror_may_have_source() && pause_for(0)) {
+        const bool is_stopped = stop_all() == 0 && ls_async_replica_list(&list, &count) == 0;
+        const bool by_gtid = all_use_gtid(list, count);
+
+        if (!is_stopped || !(ls_replica_sql_has_notes() ? correct_position(!by_gtid) : by_gtid)) {
+            ls_source_position_raise_doubt(LS_SOURCE_UNKNOWN, true);
+        }
+    }
+    free(list);
+    ls_source_position_suspend(false);
+}
+
+/* For a position that is noted while the node runs. */
+static void correct_running(void)
+{
+    struct ls_source_connection *list = NULL;
+    size_t count = 0;
+
+    if (ls_async_replica_list(&list, &count) == 0 && stop_all() == 0 && correct_position(false)) {
+        for (size_t i = 0; i < count; i++) {
+            const unsigned error = list[i].applies ? ls_async_replica_start(&list[i]) : 0;
+
+            if (error != 0) {
+                report_unstarted(&list[i], error);
+            }
+        }
+    }
+    free(list);
+}
+
+static void examine(void)
 {
     struct ls_source_connection *list = NULL;
     size_t count = 0;
 
     while (!ls_async_replica_server_has_started()) {
         if (!pause_for(1)) {
-            return NULL;
+            return;
         }
     }
     if (start.is_held) {
         ls_async_replica_unhold();
+    }
+    if (ls_async_replica_is_by_sql()) {
+        take_over();
     }
     const unsigned error = ls_async_replica_list(&list, &count);
     if (error != 0 && pause_for(0)) {
@@ -193,15 +281,27 @@ static void *run(void *arg)
         ls_source_position_clear_doubt();
     }
     free(list);
+}
+
+static void *run(void *arg)
+{
+    if (start.is_wanted) {
+        start.is_wanted = false;
+        examine();
+    }
+    while (ls_async_replica_is_by_sql() && pause_for(POLLS_BETWEEN_CORRECTIONS)) {
+        if (ls_replica_sql_has_notes()) {
+            correct_running();
+        }
+    }
     return NULL;
 }
 
 void ls_source_start_synced(void)
 {
-    if (start.is_wanted) {
+    if (!start.has_thread && (start.is_wanted || ls_async_replica_is_by_sql())) {
         atomic_store(&halted, false);
         start.has_thread = ls_thread_start(&start.thread, "ls-source", run, NULL);
-        start.is_wanted = !start.has_thread;
     }
 }
 

@@ -159,6 +159,7 @@ static void show(struct ls_provider *p, void *recv_ctx, wsrep_view_info_t *v)
     atomic_store(&p->recv->view_owed, false);
     ls_node_storage_up(p);
     if (starting) {
+        ls_gtid_domain_save(p); /* without patches it is known only now */
         ls_copied_events_disable(p);
     }
 }

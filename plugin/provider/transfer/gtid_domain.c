@@ -1,6 +1,7 @@
 /* See gtid_domain.h. */
 #include "plugin/provider/transfer/gtid_domain.h"
 
+#include "plugin/provider/mariadb/server/abi/mirror.h"
 #include "plugin/provider/mariadb/server/abi/server.h"
 #include "plugin/provider/node/node.h"
 
@@ -26,7 +27,9 @@ void ls_gtid_domain_save(struct ls_provider *p)
 {
     uint32_t domain, stored;
 
-    if (!ls_server_gtid_domain(&domain)) {
+    /* Until its first reading, a node without patches knows only the domain of its options. */
+    if (!ls_server_gtid_domain(&domain) ||
+        (ls_mirror_is_open() && !atomic_load(&p->state.storage_up))) {
         return;
     }
     ls_mutex_lock(&p->lock);

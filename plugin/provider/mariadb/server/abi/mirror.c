@@ -5,6 +5,7 @@
 #include "plugin/provider/mariadb/server/abi/patches.h"
 #include "plugin/provider/mariadb/server/abi/server.h"
 #include "plugin/provider/mariadb/server/abi/symbols.h"
+#include "plugin/provider/mariadb/server/applier/gtid_resume.h"
 #include "plugin/provider/mariadb/server/applier/skipping_mode.h"
 #include "plugin/provider/mariadb/server/durability/async_replica.h"
 #include "plugin/provider/mariadb/server/sql/local_sql.h"
@@ -19,7 +20,6 @@
 #include "wsrep/os/process.h"
 #include "wsrep/os/thread.h"
 
-#include <inttypes.h>
 #include <limits.h>
 #include <stdatomic.h>
 #include <stdio.h>
@@ -46,6 +46,10 @@ enum column {
     SST_METHOD,
     BINLOG_INDEX,
     TRUSTS_FUNCTIONS,
+    RETRIES,
+    STREAMS,
+    CHAINS,
+    LIMITS_CACHES,
     COLUMNS,
 };
 
@@ -55,7 +59,9 @@ static const char settings[] =
     "@@wsrep_sst_donor_rejects_queries, @@wsrep_gtid_mode, @@wsrep_gtid_domain_id, "
     "@@GLOBAL.server_id, @@port, @@GLOBAL.wsrep_on, @@innodb_flush_log_at_trx_commit, "
     "@@innodb_flush_log_at_timeout, @@wsrep_sst_method, @@log_bin_index, "
-    "@@log_bin_trust_function_creators";
+    "@@log_bin_trust_function_creators, @@GLOBAL.wsrep_retry_autocommit, "
+    "@@GLOBAL.wsrep_trx_fragment_size > 0, @@GLOBAL.completion_type = 'CHAIN', "
+    "LEAST(@@max_binlog_cache_size, @@max_binlog_stmt_cache_size) < 1 << 32";
 
 static const char modes[] =
     "SELECT @@wsrep_mode LIKE '%REPLICATE_MYISAM%', @@wsrep_mode LIKE '%REPLICATE_ARIA%', "
@@ -66,10 +72,11 @@ static const char end_skipping[] =
 
 static struct {
     volatile bool has_binlog, engines_up;
-    volatile char read_only, donor_rejects_queries, gtid_mode, replicates, only_reads;
-    volatile bool trusts_functions;
+    volatile char read_only, donor_rejects_queries, gtid_mode, replicates, only_reads,
+        skips_replica_start;
+    volatile bool trusts_functions, streams, chains, limits_caches;
     volatile int started;
-    volatile unsigned gtid_domain, port, flush_at_commit, flush_timeout;
+    volatile unsigned gtid_domain, port, flush_at_commit, flush_timeout, retries;
     volatile unsigned long reject_queries, server_id;
     volatile unsigned long long mode;
     const char *volatile sst_method;
@@ -143,6 +150,7 @@ static void stand_in(void)
     STAND_IN(sst_method, &copy.sst_method);
     STAND_IN(has_binlog, &copy.has_binlog);
     STAND_IN(started, &copy.started);
+    STAND_IN(skips_replica_start, &copy.skips_replica_start);
     STAND_IN(gtid_mode, &copy.gtid_mode);
     STAND_IN(gtid_domain, &copy.gtid_domain);
     STAND_IN(port, &copy.port);
@@ -170,6 +178,7 @@ static void take_options(const char *lines)
     moves_source_files = text_option(lines, "master-info-file", unused) != NULL;
     copy.has_binlog = ls_start_option_is_on(lines, "log-bin");
     copy.read_only = (char)ls_start_option_is_on(lines, "read-only");
+    copy.skips_replica_start = (char)ls_start_option_is_on(lines, "skip-slave-start");
     copy.gtid_mode = (char)ls_start_option_is_on(lines, "wsrep-gtid-mode");
     copy.gtid_domain = number_option(lines, "wsrep-gtid-domain-id", 0);
     copy.server_id = number_option(lines, "server-id", 1);
@@ -177,6 +186,7 @@ static void take_options(const char *lines)
     copy.flush_at_commit = number_option(lines, "innodb-flush-log-at-trx-commit", 1);
     copy.flush_timeout = number_option(lines, "innodb-flush-log-at-timeout", 1);
     copy.trusts_functions = ls_start_option_is_on(lines, "log-bin-trust-function-creators");
+    copy.retries = number_option(lines, "wsrep-retry-autocommit", 1);
     copy.replicates = 1;
 }
 
@@ -277,6 +287,10 @@ static void take_settings(void *ctx, const struct ls_own_row *row)
     copy.flush_at_commit = (unsigned)number_in(row, FLUSH_AT_COMMIT);
     copy.flush_timeout = (unsigned)number_in(row, FLUSH_TIMEOUT);
     copy.trusts_functions = number_in(row, TRUSTS_FUNCTIONS) != 0;
+    copy.retries = (unsigned)number_in(row, RETRIES);
+    copy.streams = number_in(row, STREAMS) != 0;
+    copy.chains = number_in(row, CHAINS) != 0;
+    copy.limits_caches = number_in(row, LIMITS_CACHES) != 0;
     take_texts(row->values[SST_METHOD], row->values[BINLOG_INDEX]);
 }
 
@@ -292,59 +306,14 @@ static void take_only_reads(void *ctx, const struct ls_own_row *row)
     copy.only_reads = (char)number_in(row, 0);
 }
 
-struct numbers {
-    uint32_t domain;
-    uint64_t drawn, logged; /* by the server's counter of GTIDs, and by its binary log */
-};
-
-/* Both columns have GTIDs as domain-server-number; the second one for each domain. */
-static void take_numbers(void *ctx, const struct ls_own_row *row)
-{
-    struct numbers *n = ctx;
-    const char *own = row->values[0] != NULL ? strrchr(row->values[0], '-') : NULL;
-
-    n->drawn = own != NULL ? strtoull(own + 1, NULL, 10) : 0;
-    for (char *at = row->values[1]; at != NULL && *at != '\0'; at += strspn(at, ",")) {
-        const bool is_wanted = strtoul(at, &at, 10) == n->domain;
-
-        at += *at == '-';
-        (void)strtoul(at, &at, 10);
-        at += *at == '-';
-        const uint64_t number = strtoull(at, &at, 10);
-        n->logged = is_wanted ? number : n->logged;
-        at += strcspn(at, ",");
-    }
-}
-
-/* After a crash the server looks its counter up in the binary log, under a domain that it does not
- * know yet. No statement can set that counter, and the domain alone would repeat GTIDs. */
-static void set_wanted_domain(struct ls_own_session *s)
-{
-    const int64_t domain = atomic_exchange(&wanted_domain, NO_DOMAIN);
-    struct numbers n = {.domain = (uint32_t)domain};
-    char text[64];
-
-    if (domain == NO_DOMAIN) {
-        return;
-    }
-    snprintf(text, sizeof(text), "SET GLOBAL wsrep_gtid_domain_id = %" PRId64, domain);
-    if (ls_own_session_query(s, "SELECT WSREP_LAST_SEEN_GTID(), @@gtid_binlog_pos", take_numbers,
-                             &n) != 0 ||
-        n.drawn < n.logged || ls_own_session_query(s, text, NULL, NULL) != 0) {
-        ls_warn("wsrep_gtid_mode: without patches (server.patches), this node cannot continue the "
-                "GTIDs of "
-                "domain %" PRId64 " after an outage of all nodes. It uses domain 0, as with "
-                "Galera. To continue them, run '%s' on each node, and "
-                "'SET SESSION wsrep_gtid_seq_no = %" PRIu64
-                "' before the next write, or the highest such number that a node has logged",
-                domain, text, n.logged + 1);
-    }
-}
-
 /* Not every series has the variables of the later queries. */
 static unsigned read_settings(struct ls_own_session *s)
 {
-    set_wanted_domain(s);
+    const int64_t domain = atomic_exchange(&wanted_domain, NO_DOMAIN);
+
+    if (domain != NO_DOMAIN) {
+        ls_gtid_resume(s, (uint32_t)domain);
+    }
     const unsigned error = ls_own_session_query(s, settings, take_settings, NULL);
     bool skips = false;
 
@@ -363,7 +332,7 @@ static unsigned read_settings(struct ls_own_session *s)
 }
 
 /* CHANGE MASTER writes such a file for each source. */
-static bool may_have_source(void)
+bool ls_mirror_may_have_source(void)
 {
     struct ls_file_list files;
 
@@ -379,7 +348,7 @@ static void find_replicas(void)
 {
     struct ls_source_connection *list = NULL;
     size_t count = 0;
-    const unsigned error = may_have_source() ? ls_async_replica_list(&list, &count) : 0;
+    const unsigned error = ls_mirror_may_have_source() ? ls_async_replica_list(&list, &count) : 0;
     bool runs = false;
 
     for (size_t i = 0; i < count; i++) {
@@ -470,6 +439,26 @@ bool ls_mirror_storage_is_open(void)
         copy.engines_up = true;
     }
     return copy.engines_up;
+}
+
+bool ls_mirror_chains_commits(void)
+{
+    return copy.chains;
+}
+
+bool ls_mirror_limits_caches(void)
+{
+    return copy.limits_caches;
+}
+
+bool ls_mirror_streams(void)
+{
+    return copy.streams;
+}
+
+unsigned ls_mirror_autocommit_retries(void)
+{
+    return copy.retries;
 }
 
 bool ls_mirror_trusts_functions(void)

@@ -25,9 +25,16 @@ void ls_mirror_stop(void);
 /* Whether the server has begun to open its storage engines. */
 bool ls_mirror_storage_is_open(void);
 
-bool ls_mirror_trusts_functions(void);    /* log_bin_trust_function_creators */
-unsigned ls_mirror_flush_at_commit(void); /* innodb_flush_log_at_trx_commit */
-unsigned ls_mirror_flush_timeout(void);   /* innodb_flush_log_at_timeout */
-const char *ls_mirror_redo_dir(void);     /* innodb_log_group_home_dir */
+/* Whether the server may be an asynchronous replica, by its files. */
+bool ls_mirror_may_have_source(void);
+
+bool ls_mirror_chains_commits(void);         /* completion_type is CHAIN */
+bool ls_mirror_limits_caches(void);          /* max_binlog_cache_size or its twin is below 4 GiB */
+bool ls_mirror_streams(void);                /* wsrep_trx_fragment_size is not 0 */
+unsigned ls_mirror_autocommit_retries(void); /* wsrep_retry_autocommit */
+bool ls_mirror_trusts_functions(void);       /* log_bin_trust_function_creators */
+unsigned ls_mirror_flush_at_commit(void);    /* innodb_flush_log_at_trx_commit */
+unsigned ls_mirror_flush_timeout(void);      /* innodb_flush_log_at_timeout */
+const char *ls_mirror_redo_dir(void);        /* innodb_log_group_home_dir */
 
 #endif

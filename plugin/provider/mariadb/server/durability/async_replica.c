@@ -2,7 +2,10 @@
  * first, and fails while any connection runs. */
 #include "plugin/provider/mariadb/server/durability/async_replica.h"
 
+#include "plugin/provider/mariadb/server/abi/mirror_facts.h"
 #include "plugin/provider/mariadb/server/abi/server.h"
+#include "plugin/provider/mariadb/server/durability/replica_sql.h"
+#include "plugin/provider/mariadb/server/session/description.h"
 #include "plugin/provider/mariadb/server/session/session.h"
 #include "plugin/provider/mariadb/server/session/statement_session.h"
 #include "plugin/provider/mariadb/server/sql/local_sql.h"
@@ -78,7 +81,7 @@ bool ls_async_replica_add_definition(void)
                                 false, false, 0) <= 0;
 }
 
-bool ls_async_replica_known(void)
+static bool has_symbols(void)
 {
     const struct ls_symbols *s = &ls_symbols;
 
@@ -86,6 +89,17 @@ bool ls_async_replica_known(void)
            s->read_replica_state != NULL && s->add_replica_gtids != NULL &&
            s->replica_gtid != NULL && s->started != NULL && s->find_variable != NULL &&
            s->variable_value != NULL && s->test_options != NULL && ls_own_session_known();
+}
+
+bool ls_async_replica_is_by_sql(void)
+{
+    return ls_mirror_facts.is_open && !has_symbols() && ls_own_session_known() &&
+           ls_symbols.test_options != NULL;
+}
+
+bool ls_async_replica_known(void)
+{
+    return has_symbols() || ls_async_replica_is_by_sql();
 }
 
 bool ls_async_replica_server_has_started(void)
@@ -121,10 +135,14 @@ static bool read_variable(const char *name, void *out, size_t size)
     return variable != NULL;
 }
 
-bool ls_async_replica_ending_gtid(struct ls_server_gtid *out)
+bool ls_async_replica_ending_gtid(struct ls_piece events, struct ls_server_gtid *out)
 {
     unsigned long server = 0;
 
+    if (ls_async_replica_is_by_sql()) {
+        return ls_replica_sql_gtid_of(events, out) && ls_description_is_of_replica() &&
+               ls_symbols.test_options(ls_server_connection(), LS_OPTION_GTID_BEGIN) == 0;
+    }
     if (!ls_statement_session_follows_primary() ||
         ls_symbols.test_options(ls_server_connection(), LS_OPTION_GTID_BEGIN) != 0 ||
         !read_variable("gtid_domain_id", &out->domain, sizeof(out->domain)) ||
@@ -140,6 +158,9 @@ struct ls_server_gtid ls_async_replica_position(unsigned domain)
 {
     struct ls_server_gtid gtid;
 
+    if (ls_async_replica_is_by_sql()) {
+        return ls_replica_sql_position(domain);
+    }
     return ls_symbols.replica_gtid(*ls_symbols.replica_state, domain, &gtid)
                ? gtid
                : (struct ls_server_gtid){.domain = domain};
@@ -184,7 +205,9 @@ static bool load(struct ls_own_session *s, const struct job *job)
 
 void ls_async_replica_load_position(void)
 {
-    (void)run_in_own_session((struct job){.run = load});
+    if (!ls_async_replica_is_by_sql()) {
+        (void)run_in_own_session((struct job){.run = load});
+    }
 }
 
 static bool add_gtid(void *connection, struct ls_server_gtid gtid)
@@ -231,6 +254,10 @@ static bool write_row(struct ls_own_session *s, const struct job *job)
  * the calling applier. */
 bool ls_async_replica_write_position(struct ls_server_gtid gtid, enum ls_position_write how)
 {
+    if (how == LS_POSITION_ADVANCE && ls_async_replica_is_by_sql()) {
+        ls_replica_sql_note(gtid);
+        how = LS_POSITION_AHEAD;
+    }
     if (how == LS_POSITION_ADVANCE && ls_server_is_read_only() && ls_server_connection() != NULL) {
         return run_in_own_session((struct job){.run = load}) &&
                add_gtid(ls_server_connection(), gtid);

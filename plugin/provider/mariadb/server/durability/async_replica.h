@@ -5,6 +5,8 @@
 
 #include "plugin/provider/mariadb/server/abi/symbols.h"
 
+#include "wsrep/base/hash.h"
+
 #include <stdbool.h>
 #include <stddef.h>
 
@@ -32,8 +34,11 @@ bool ls_async_replica_refuses_definition(void);
  * Does nothing for any other statement or thread. Returns false if the statement must fail. */
 bool ls_async_replica_add_definition(void);
 
-/* Whether the server has the symbols. Nothing below may be called otherwise. */
+/* Whether the server has the symbols, or the SQL service. Nothing below may be called otherwise. */
 bool ls_async_replica_known(void);
+/* Whether SQL takes the place of the symbols (replica_sql.h). The server then starts its replicas
+ * in spite of ls_async_replica_hold(), and a position that is advanced needs a correction. */
+bool ls_async_replica_is_by_sql(void);
 
 /* Keeps a starting server from starting its replication threads. Returns false if it will not
  * start them anyway: it has skip_slave_start, or has started. */
@@ -44,8 +49,8 @@ bool ls_async_replica_server_has_started(void);
 void ls_async_replica_unhold(void);
 
 /* Gets the source's GTID of the transaction that this thread is about to end. Returns false unless
- * this is a replica's thread at the last step of a transaction that has one. */
-bool ls_async_replica_ending_gtid(struct ls_server_gtid *out);
+ * this is a replica's thread at the last step of a transaction that has one, and these events. */
+bool ls_async_replica_ending_gtid(struct ls_piece events, struct ls_server_gtid *out);
 /* Returns the position in that domain, as the server has it in memory; number 0: none. */
 struct ls_server_gtid ls_async_replica_position(unsigned domain);
 
