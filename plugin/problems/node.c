@@ -3,6 +3,7 @@
 
 #include "plugin/problems/server.h"
 #include "plugin/problems/writer.h"
+#include "plugin/records/needed_settings.h"
 #include "wsrep/base/status_socket.h"
 
 #include <inttypes.h>
@@ -262,7 +263,12 @@ void ls_problems_of_node(struct ls_problems *p, const struct ls_facts *f)
                         "is low on disk space");
         ls_problems_detail(p, "the disk of the write-set log is nearly full. Free some space");
     }
-    if (ls_facts_is_on(f, "read_only")) {
+    if (ls_facts_is(f, "lockstep_write_obstacle", LS_NEEDS_BINLOG) ||
+        ls_facts_is(f, "lockstep_write_obstacle", LS_NEEDS_NO_RETRY)) {
+        ls_problems_add(p, LS_LEVEL_ERROR, LS_PROBLEM_READ_ONLY, f->node, "takes no writes");
+        ls_problems_detail(p, "%s",
+                           ls_needed_setting_advice(ls_facts_text(f, "lockstep_write_obstacle")));
+    } else if (ls_facts_is_on(f, "read_only")) {
         ls_problems_add(p, LS_LEVEL_NOTE, LS_PROBLEM_READ_ONLY, f->node, "has read_only set");
     } else if (ls_facts_is(f, "lockstep_write_obstacle", "tx_read_only")) {
         ls_problems_add(p, LS_LEVEL_NOTE, LS_PROBLEM_READ_ONLY, f->node, "has tx_read_only set");

@@ -18,7 +18,8 @@
 static const char *const open_variables[] = {
     /* this node and its server */
     "version", "node_name", "role", "site", "server_build", "server_missing", "server_mode",
-    "server_notes", "server_omitted", "write_obstacle", "refused_host", "stuck", "commit_wait",
+    "server_notes", "server_omitted", "server_needs", "write_obstacle", "refused_host", "stuck",
+    "commit_wait",
     /* settings */
     "log_sync", "log_sized_by", "log_keys", "ack_level", "read_mode", "other_engines",
     /* the cluster */

@@ -6,9 +6,9 @@
 #include "plugin/provider/ddl/build/builds.h"
 #include "plugin/provider/ddl/compare.h"
 #include "plugin/provider/mariadb/server/abi/server.h"
-#include "plugin/provider/mariadb/server/session/session.h"
 #include "plugin/provider/node/commit_wait.h"
 #include "plugin/provider/node/node.h"
+#include "plugin/provider/node/restrictions.h"
 #include "plugin/provider/node/stall.h"
 #include "plugin/provider/node/state.h"
 #include "plugin/provider/set_option.h"
@@ -190,7 +190,7 @@ void ls_fitness_tick(struct ls_provider *p)
     struct ls_fitness_sample s = {.now_us = now_us,
                                   .refuses_writes = ls_server_is_read_only() ||
                                                     ls_server_rejects_queries() ||
-                                                    ls_session_write_obstacle() != NULL,
+                                                    ls_restrictions_write_obstacle(p) != NULL,
                                   .applied = ls_monitor_position(&p->apply_order),
                                   .delivered = atomic_load(&p->delivered_seqno),
                                   .queue = ls_queue_length(&p->queue)};

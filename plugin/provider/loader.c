@@ -10,6 +10,7 @@
 #include "plugin/provider/connect.h"
 #include "plugin/provider/init.h"
 #include "plugin/provider/node/node.h"
+#include "plugin/provider/node/restrictions.h"
 #include "plugin/provider/recv/recv.h"
 #include "plugin/provider/stats/wsrep.h"
 #include "plugin/provider/transfer/donation.h"
@@ -25,7 +26,9 @@ const char *const wsrep_interface_version = WSREP_INTERFACE_VERSION;
 
 static wsrep_cap_t capabilities(wsrep_t *self)
 {
-    return LS_CAPABILITIES;
+    return ls_restrictions_permit_streams(ls_node_of(self))
+               ? LS_CAPABILITIES
+               : LS_CAPABILITIES & ~(wsrep_cap_t)WSREP_CAP_STREAMING;
 }
 
 static wsrep_status_t options_set(wsrep_t *self, const char *conf)

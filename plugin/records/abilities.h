@@ -21,6 +21,9 @@ enum ls_ability {
     LS_CAN_CONVERT_ENGINES = 1 << 9,
 };
 
+/* No ability, but announced beside them: its server lacks no setting of needed_settings.h. */
+#define LS_HAS_NEEDED_SETTINGS (1U << 30)
+
 #define LS_ABILITIES_OF_SWITCH                                                                     \
     (LS_CAN_SHARE_IDS | LS_CAN_SHARE_LOCKS | LS_CAN_SHARE_SEQUENCES | LS_CAN_SHARE_EVENTS |        \
      LS_CAN_CONVERT_ENGINES)

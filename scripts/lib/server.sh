@@ -149,6 +149,14 @@ init_settings() {
     sed -E "/^(#|$omitted)/d; s/_/-/g" "$LS_ROOT/scripts/lib/init.cnf"
 }
 
+# Prints what init adds for a server without patches. LS_NO_BINLOG=yes leaves that out.
+unpatched_settings() {
+    local mode=${LOCKSTEP_SERVER_PATCHES:-auto}
+    [[ ! $NODE_OPTIONS =~ server\.patches=(yes|no) ]] || mode=${BASH_REMATCH[1]}
+    [[ $mode != auto || $(mariadbd --version) =~ Ver\ (10\.11|11\.8)\. ]] || mode=no
+    [[ $mode != no || -n ${LS_NO_BINLOG:-} ]] || sed '/^#/d; s/_/-/g' "$LS_ROOT/scripts/lib/unpatched.cnf"
+}
+
 # node_configure I: writes its my.cnf again (data stays), for tests that change a setting.
 # With the plugin wsrep-provider, which MariaDB 11 has, wsrep_provider_options could not be set at run time.
 node_configure() {
@@ -174,6 +182,7 @@ performance-schema=OFF
 innodb-log-file-size=16M
 innodb-buffer-pool-size=64M
 $(init_settings "$i")
+$(unpatched_settings)
 loose-plugin-wsrep-provider=OFF
 wsrep-provider=$LS_WORK/provider.so
 wsrep-cluster-name=$CLUSTER

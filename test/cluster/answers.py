@@ -10,7 +10,6 @@ import sys
 import threading
 import time
 from concurrent.futures import ThreadPoolExecutor
-from contextlib import suppress
 
 import pymysql
 from pymysql.constants import CLIENT
@@ -20,7 +19,10 @@ sys.path.append(os.path.join(os.path.dirname(os.path.realpath(__file__)), ".."))
 from sqlgen import connector  # noqa: E402
 from sqlgen.node import Node  # noqa: E402
 
-OK, DEADLOCK, DURING_COMMIT = 0, 1213, 1180
+OK, DEADLOCK, DURING_COMMIT, LOST = 0, 1213, 1180, 2013
+IS_PATCHED = os.environ.get("LOCKSTEP_SERVER_PATCHES") != "no"
+# A node without patches does not stream, and docs/reference/patches.md names the last two.
+NEED_PATCHES = ("it is streamed", "ROW_COUNT() in a procedure", "completion_type")
 # It locks the hot row, and sleeps until the other node has changed that.
 NAP = "(SELECT SLEEP(IF(n = 0, 30, 0)) * 0 FROM hot FOR UPDATE)"
 SCHEMA = """DROP DATABASE IF EXISTS a; CREATE DATABASE a; USE a;
@@ -88,7 +90,9 @@ def begin(before="DO 0"):
     run(watcher, "DELETE FROM t; UPDATE hot SET n = 0")
     assert committed("SELECT n FROM hot") == 0
     client = connect(1)
-    run(client, f"SET wsrep_retry_autocommit = 5; {before}")  # a repetition may meet the winner once more
+    if IS_PATCHED:
+        run(client, "SET wsrep_retry_autocommit = 5")  # a repetition may meet the winner once more
+    run(client, before)
     return client
 
 
@@ -118,6 +122,8 @@ def queries():
         "EXECUTE": whole.replace("DO SLEEP(30)", "EXECUTE IMMEDIATE 'DO SLEEP(30)'"),
         "a procedure": "CALL p(); INSERT INTO t (k) VALUES (3)",
     }.items():
+        if name in NEED_PATCHES and not IS_PATCHED:
+            continue
         client = begin()
         check(name, (DEADLOCK, 0, 0), (aborted(client, query), committed("SELECT COUNT(*) FROM t"), committed(made)))
         check("  and the connection goes on", (OK, 1), (answer(client, "BEGIN; INSERT INTO t (k) VALUES (9); COMMIT"),
@@ -125,14 +131,16 @@ def queries():
         run(other, "DROP TABLE IF EXISTS made")
     check("DDL aborts it", (DEADLOCK, 0), (aborted(begin(), whole, "ALTER TABLE hot FORCE"),
                                            committed("SELECT COUNT(*) FROM t")))
+    error = answer(begin(), "BEGIN; INSERT INTO t (k) VALUES (1); ROLLBACK; INSERT INTO t (k) VALUES (2)")
+    check("a ROLLBACK ends no query", (OK, 2), (error, committed("SELECT SUM(k) FROM t")))
+    if not IS_PATCHED:
+        return
     client = begin("SET wsrep_trx_fragment_unit = 'statements', wsrep_trx_fragment_size = 1")
     run(watcher, "SET GLOBAL wsrep_max_ws_size = 4096")
     error = answer(client, "BEGIN; INSERT INTO t (k) SELECT seq FROM seq_10_to_2000; "
                            "INSERT INTO t (k) VALUES (2); COMMIT")
     run(watcher, "SET GLOBAL wsrep_max_ws_size = DEFAULT")
     check("a fragment is too large", (True, 0), (error != OK, committed("SELECT COUNT(*) FROM t")))
-    error = answer(begin(), "BEGIN; INSERT INTO t (k) VALUES (1); ROLLBACK; INSERT INTO t (k) VALUES (2)")
-    check("a ROLLBACK ends no query", (OK, 2), (error, committed("SELECT SUM(k) FROM t")))
 
 
 def bulk_client():
@@ -154,27 +162,31 @@ def bulk_rounds(row, end):
     while time.monotonic() < end:
         queries = ("START TRANSACTION", "INSERT INTO a.t (v) VALUES (?)", update, update, update, "COMMIT")
         commits += all(bulk_error(client, query) == OK for query in queries)
-        with suppress(connector.Failure):
+        try:
             client.query("ROLLBACK")
+        except connector.Failure as failure:
+            client = client if failure.args[0] == DEADLOCK else bulk_client()
     return commits
 
 
 def bulks():
     """The abort comes in the second of three rows of parameters. The server executes some forms row by row."""
     run(watcher, f"CREATE DATABASE IF NOT EXISTS {connector.DATABASE}")
-    client = bulk_client()
     sleeps = "SELECT COUNT(*) FROM information_schema.PROCESSLIST WHERE state = 'User sleep'"
     nap = "SLEEP(IF(? = 2, 30, 0))"
     for query in (f"UPDATE a.hot SET n = n + 1 + {nap}", f"INSERT INTO a.t (v) VALUES ({nap})",
                   f"UPDATE a.hot SET n = n + 1 + (SELECT {nap} FROM a.t LIMIT 1)",
                   f"DELETE FROM a.t WHERE k = 5 + {nap}"):
         begin()
+        client = bulk_client()
         client.query("BEGIN; INSERT INTO a.t (k) VALUES (1); UPDATE a.hot SET n = 5")
         pending = pool.submit(bulk_error, client, query)
         wait_for(lambda: pending.done() or value(watcher, sleeps))
         run(other, "UPDATE hot SET n = 1")
-        check(query, (DEADLOCK, 1), (pending.result(), committed("SELECT n + (SELECT COUNT(*) FROM t) FROM hot")))
-        client.query("ROLLBACK")
+        error = DEADLOCK if IS_PATCHED or query.startswith("INSERT") else LOST
+        check(query, (error, 1), (pending.result(), committed("SELECT n + (SELECT COUNT(*) FROM t) FROM hot")))
+        if error == DEADLOCK:
+            client.query("ROLLBACK")
     run(other, "INSERT INTO hot SELECT seq, 0 FROM seq_2_to_9")
     assert committed("SELECT COUNT(*) FROM hot") == 9
     end = time.monotonic() + 6
@@ -272,6 +284,13 @@ def retries():
     os.unlink(path)
 
 
+def no_retries():
+    """A node without patches repeats nothing."""
+    client = begin("DO LAST_INSERT_ID(500)")
+    error = aborted(client, f"INSERT INTO t (k, v) VALUES (1, LAST_INSERT_ID()), (2, LAST_INSERT_ID() + {NAP})")
+    check("it does not repeat an INSERT", (DEADLOCK, 0), (error, committed("SELECT COUNT(*) FROM t")))
+
+
 def replayed(client, query):
     """The query has read the hot row, and an earlier write to that aborts its commit."""
     sent, replays = status("wsrep_replicated"), status("wsrep_local_replays")
@@ -304,12 +323,14 @@ def replays():
         "RETURNING in an autocommit": (DURING_COMMIT, 1, f"{write} RETURNING id"),
         "DDL in a transaction": (DURING_COMMIT, 1, f"BEGIN; {write}; CREATE TABLE made (id INT PRIMARY KEY); {later}"),
         "BEGIN in a transaction": (DURING_COMMIT, 1, f"BEGIN; {write}; BEGIN; {later}; ROLLBACK"),
-        "  in a procedure": (DURING_COMMIT, 1, "CALL twice()"),
+        "  in a procedure": (DURING_COMMIT if IS_PATCHED else LOST, 1, "CALL twice()"),
         "SET autocommit": (DURING_COMMIT, 1, f"SET autocommit = 0; {write}; SET autocommit = 1; {later}"),
         "COMMIT AND CHAIN": (DURING_COMMIT, 1, f"BEGIN; {write}; COMMIT AND CHAIN; {later}; ROLLBACK"),
         "completion_type": (DURING_COMMIT, 1,
                             f"SET completion_type = CHAIN; BEGIN; {write}; COMMIT; {later}; ROLLBACK"),
     }.items():
+        if name in NEED_PATCHES and not IS_PATCHED:
+            continue
         with begin() as client:
             check(name, (error, total), (replayed(client, query), committed("SELECT SUM(k) FROM t")))
             if error != OK and client.open:
@@ -340,5 +361,6 @@ other = connect(2, None)
 run(other, f"SET wsrep_sync_wait = 15; {SCHEMA}")
 watcher = connect(1, None)
 run(watcher, "SET wsrep_sync_wait = 1; BEGIN; COMMIT; USE a")
-{"queries": queries, "bulks": bulks, "retries": retries, "replays": replays, "rates": rates}[part]()
+{"queries": queries, "bulks": bulks, "retries": retries if IS_PATCHED else no_retries,
+ "replays": replays, "rates": rates}[part]()
 sys.exit(failures > 0)

@@ -3,7 +3,11 @@
 # shellcheck source=test/cluster/lib.sh
 . "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 
+# needs_streams: after test_begin.
+needs_streams() { [ "${PATCHES:-}" != no ] || test_skip "a node without patches does not stream"; }
+
 streams_table() {
+    needs_streams
     sql 1 "CREATE DATABASE t; CREATE TABLE t.s (trx VARCHAR(40), n INT, v INT NOT NULL DEFAULT 0, PRIMARY KEY (trx, n))"
 }
 

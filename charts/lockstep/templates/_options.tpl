@@ -57,6 +57,17 @@ wsrep_sync_wait = {{ ternary 0 1 (has "server.patches=no" $options) }}
 {{- if and (regexMatch "^log.bin$" $name) (not (kindIs "invalid" $value)) (ne (toJson $value) "false") }}{{ $binlog = true }}{{ end }}
 {{- end }}
 log_bin_trust_function_creators = {{ ternary "OFF" "ON" $binlog }}
+{{- /* A server without patches takes no writes without a binary log. */}}
+{{- if has "server.patches=no" $options }}
+{{- if not $binlog }}
+log_bin = lockstep-bin
+log_slave_updates = ON
+expire_logs_days = 1
+max_binlog_size = 100M
+{{- end }}
+innodb_flush_log_at_trx_commit = 1
+wsrep_retry_autocommit = 0
+{{- end }}
 {{- /* The last line counts, so the names of values.yaml come before a user's other spelling of them. */}}
 {{- range $name := keys $settings | sortAlpha | concat (list "innodb_buffer_pool_size" "wsrep_slave_threads") | uniq }}
 {{- $value := index $settings $name }}

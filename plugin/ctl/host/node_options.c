@@ -7,6 +7,7 @@
 #include "plugin/ctl/host/address_options.h"
 #include "plugin/ctl/host/option_edits.h"
 #include "plugin/ctl/host/tls_identity.h"
+#include "plugin/ctl/host/unpatched_settings.h"
 #include "wsrep/base/alloc.h"
 #include "wsrep/base/hash.h"
 #include "wsrep/base/options.h"
@@ -263,8 +264,10 @@ char *ls_setup_settings_text(const struct ls_setup_member *m, const char *peers,
     ls_setup_settings_add_sst(&b, m);
     ls_ctl_buf_add(&b, "\n" LINE LINE LINE LINE, "binlog_format", "ROW", "default_storage_engine",
                    "InnoDB", "innodb_autoinc_lock_mode", "2", "wsrep_ignore_apply_errors", "3");
-    ls_ctl_buf_add(&b, "\n# The write-set log makes commits durable.\n" LINE,
-                   "innodb_flush_log_at_trx_commit", "0");
+    if (!ls_unpatched_add_settings(&b)) {
+        ls_ctl_buf_add(&b, "\n# The write-set log makes commits durable.\n" LINE,
+                       "innodb_flush_log_at_trx_commit", "0");
+    }
     add_single_server(&b);
     if (!bootstraps) {
         add_server_id(&b, m);

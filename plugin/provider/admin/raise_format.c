@@ -2,7 +2,9 @@
 #include "plugin/provider/admin/raise_format.h"
 
 #include "plugin/provider/admin/plan.h"
+#include "plugin/provider/node/abilities.h"
 #include "plugin/provider/node/node.h"
+#include "plugin/provider/node/restrictions.h"
 #include "plugin/provider/transparent/facts.h"
 
 #include "wsrep/os/clock.h"
@@ -35,6 +37,24 @@ static enum ls_rc check_members(struct ls_engine *e, unsigned format, struct ls_
         format, stats.primary ? stats.format_obstacle : "this node is not in a primary component");
 }
 
+/* Such a member would stop taking writes (node/restrictions.h). */
+static enum ls_rc check_settings(struct ls_provider *p, unsigned format, struct ls_error *err)
+{
+    struct ls_lacking_member m;
+    const bool is_own = ls_restrictions_missing_setting() != NULL;
+
+    if (format < LS_FORMAT_RESTRICTIONS || ls_node_format(p) >= LS_FORMAT_RESTRICTIONS ||
+        (!is_own &&
+         (!ls_node_abilities_find_lacking(p, LS_HAS_NEEDED_SETTINGS, &m) || m.abilities == 0))) {
+        return LS_OK;
+    }
+    return ls_error_set(
+        err, LS_E_INVAL,
+        "Not raising the cluster format to %u: %s%s runs without patches, and would "
+        "take no writes. First add the setting that lockstepctl status names for it",
+        format, is_own ? "this node" : "node ", is_own ? "" : m.name);
+}
+
 /* A request is lost with its leader, so it is repeated. */
 static enum ls_rc request(struct ls_provider *p, struct ls_engine *e, unsigned format,
                           struct ls_error *err)
@@ -50,6 +70,7 @@ static enum ls_rc request(struct ls_provider *p, struct ls_engine *e, unsigned f
                                 format);
         }
         rc = check_members(e, format, err);
+        rc = rc == LS_OK ? check_settings(p, format, err) : rc;
         if (rc == LS_OK) {
             rc = ls_engine_raise_format(e, (uint16_t)format, err);
         }

@@ -35,6 +35,7 @@
 #include "plugin/provider/mariadb/server/applier/apply_failure.h"
 #include "plugin/provider/mariadb/server/durability/unsynced_commit.h"
 #include "plugin/provider/mariadb/server/locks/victim.h"
+#include "plugin/provider/mariadb/server/session/plain_answers.h"
 #include "plugin/provider/mariadb/server/session/session.h"
 #include "plugin/provider/mariadb/server/session/size_error.h"
 #include "plugin/provider/mariadb/server/transparent/annotations.h"
@@ -44,6 +45,7 @@
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/proxy_clients.h"
 #include "plugin/provider/node/replica.h"
+#include "plugin/provider/node/restrictions.h"
 #include "plugin/provider/node/source_position.h"
 #include "plugin/provider/node/state.h"
 #include "plugin/provider/transparent/client/unshared.h"
@@ -137,6 +139,9 @@ wsrep_status_t ls_commit_append_key(wsrep_t *self, wsrep_ws_handle_t *handle,
                                     const wsrep_key_t *keys, size_t count, wsrep_key_type_t type,
                                     wsrep_bool_t copy)
 {
+    if (ls_restrictions_refuse_write(ls_node_of(self))) {
+        return WSREP_NOT_ALLOWED;
+    }
     if (handle->trx_id == WSREP_UNDEFINED_TRX_ID &&
         !ls_ended_transaction_resume(&handle->trx_id, count > 0 ? keys : NULL, type)) {
         return WSREP_NOT_ALLOWED;
@@ -348,6 +353,7 @@ static wsrep_status_t certify(struct ls_provider *p, struct ls_trx *trx, wsrep_c
     const bool fragment = ls_ws_is_fragment(flags);
 
     ls_server_note_streaming(fragment);
+    ls_plain_answers_note_commit();
     const wsrep_status_t rc = build(p, trx, &flags);
     if (rc != WSREP_OK) {
         return rc;
@@ -725,13 +731,17 @@ static bool has_lost(const struct ls_trx *trx)
             trx->state == LS_TRX_DROPPED);
 }
 
-static wsrep_status_t release(struct ls_provider *p, wsrep_ws_handle_t *handle)
+enum ending { ENDS_PLAINLY, ENDS_LOST, ENDS_REPLAYED };
+
+static wsrep_status_t release(struct ls_provider *p, wsrep_ws_handle_t *handle, enum ending *ending)
 {
     struct ls_trx *trx = handle->opaque;
 
     if (trx == NULL) {
-        (void)ls_loser_record(p, handle->trx_id, NULL);
+        const bool was_victim = ls_loser_record(p, handle->trx_id, NULL);
+
         ls_client_replace_end(p, false, false);
+        *ending = was_victim ? ENDS_LOST : ENDS_PLAINLY;
         return WSREP_OK;
     }
     LS_ASSERT(trx->kind == LS_HANDLE_LOCAL);
@@ -745,6 +755,7 @@ static wsrep_status_t release(struct ls_provider *p, wsrep_ws_handle_t *handle)
     bool streaming = trx->streaming, aborted = trx->aborted;
     bool may_commit = committed || trx->state == LS_TRX_LOST;
     ls_mutex_unlock(&trx->lock);
+    *ending = lost ? ENDS_LOST : committed && aborted ? ENDS_REPLAYED : ENDS_PLAINLY;
     int64_t wait_us =
         committed || lost ? ls_backoff_count(&p->client->backoff, lost, ls_clock_us()) : 0;
     wait_us += ls_table_fence_pause_us(trx);
@@ -804,7 +815,8 @@ wsrep_status_t ls_commit_release(wsrep_t *self, wsrep_ws_handle_t *handle)
     }
     bool unchanged = handle->opaque == NULL || has_sent_nothing(handle->opaque);
     bool has_created = creating.set && creating.id == handle->trx_id;
-    wsrep_status_t rc = release(ls_node_of(self), handle);
+    enum ending ending = ENDS_PLAINLY;
+    wsrep_status_t rc = release(ls_node_of(self), handle, &ending);
 
     if (unchanged) { /* the server rolls such a transaction back, without the connection's lock */
         ls_answer_await_unchanged(ls_node_of(self));
@@ -812,6 +824,11 @@ wsrep_status_t ls_commit_release(wsrep_t *self, wsrep_ws_handle_t *handle)
     ls_read_session_release(!unchanged);
     ls_autocommit_retry_decide();
     ls_statement_end_answer(has_created);
+    if (ending == ENDS_LOST) {
+        ls_plain_answers_lost();
+    } else if (ending == ENDS_REPLAYED && !has_created) {
+        ls_plain_answers_replayed();
+    }
     return rc;
 }
 
@@ -822,6 +839,7 @@ void ls_commit_release_forgotten(struct ls_provider *p)
 
     creating.set = false;
     if (trx != NULL) {
-        release(p, &(wsrep_ws_handle_t){.trx_id = trx->id, .opaque = trx});
+        release(p, &(wsrep_ws_handle_t){.trx_id = trx->id, .opaque = trx},
+                &(enum ending){ENDS_PLAINLY});
     }
 }

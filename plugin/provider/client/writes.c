@@ -14,6 +14,7 @@
 #include "plugin/provider/node/fills.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/replica.h"
+#include "plugin/provider/node/restrictions.h"
 #include "plugin/provider/node/state.h"
 #include "plugin/provider/transparent/client/unshared.h"
 
@@ -237,6 +238,8 @@ struct ls_writes ls_writes_read(struct ls_provider *p, struct ls_trx *trx, uint3
     }
     ls_server_explain_failure(NULL); /* a BF abort may have overtaken the last refusal */
     o->is_xa = !commits && (flags & LS_WS_TRX_PREPARE) != 0;
+    o->may_not_stream =
+        !commits && (flags & LS_WS_TRX_START) != 0 && !ls_restrictions_permit_streams(p);
     o->takes_back_sent = ls_ws_is_fragment(flags) && !ls_taken_back_may_send(trx);
     read_events(&r);
     if (w.has_statements && !o->is_cut) {

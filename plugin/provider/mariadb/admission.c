@@ -20,6 +20,7 @@
 #define RECORD_MAX 4096
 
 static enum ls_report_patching patching = LS_PATCHING_FULL;
+static bool is_trial;
 
 /* Sets the path of this build's record with that ending. False: there is none. */
 static bool find_record(const char *ending, char path[PATH_MAX])
@@ -89,6 +90,7 @@ void ls_admission_decide_patches(const struct ls_provider_settings *settings)
     } else if (settings->server_patches == LS_SERVER_PATCHES_YES || ls_series() != NULL) {
         patching = LS_PATCHING_FULL;
     } else {
+        is_trial = getenv(LS_CHECKED_BUILDS_TRIAL) != NULL;
         admitted = read_admitted();
         admitted |= is_safe_throughout(admitted) ? LS_PATCHES_GENERAL : 0;
         patching = admitted != LS_PATCHES_NONE ? LS_PATCHING_ADMITTED : LS_PATCHING_UNTESTED;
@@ -100,6 +102,11 @@ void ls_admission_decide_patches(const struct ls_provider_settings *settings)
 enum ls_report_patching ls_admission_patching(void)
 {
     return patching;
+}
+
+bool ls_admission_omits(ls_guarantee_set guarantee)
+{
+    return !is_trial && !ls_patches_permit(guarantee);
 }
 
 bool ls_admission_covers_redo(void)

@@ -17,6 +17,7 @@
 #include "plugin/provider/node/commit_settings.h"
 #include "plugin/provider/node/fulltext.h"
 #include "plugin/provider/node/node.h"
+#include "plugin/provider/node/restrictions.h"
 #include "plugin/provider/node/source_start.h"
 
 #include "sst/state/outside.h"
@@ -48,6 +49,7 @@ static void follow_settings(void *ctx)
 
     if (atomic_load(&p->state.storage_up)) {
         keep_order(p);
+        ls_restrictions_enforce(p);
     }
 }
 
@@ -108,6 +110,8 @@ void ls_node_storage_up(struct ls_provider *p)
     if (!atomic_exchange(&p->state.storage_up, true)) {
         ls_data_files_watch(p->server.data_dir);
         ls_innodb_check_order(&p->innodb);
+        ls_restrictions_report(p);
+        ls_restrictions_enforce(p);
     }
 }
 

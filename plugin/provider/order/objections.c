@@ -44,6 +44,10 @@ struct ls_write_refusal ls_objections_judge(const struct ls_objections *o)
         {o->takes_no_commits, {WSREP_CONN_FAIL, LS_TELL_NOTHING, NULL}},
         {o->is_xa,
          {WSREP_SIZE_EXCEEDED, LS_TELL_UNSUPPORTED, "XA transactions are not supported."}},
+        {o->may_not_stream,
+         {WSREP_SIZE_EXCEEDED, LS_TELL_UNSUPPORTED,
+          "a node without patches (server.patches) does not stream transactions. Set "
+          "wsrep_trx_fragment_size=0 and wsrep_load_data_splitting=OFF."}},
         /* These let it pass, and so stay last. */
         {o->difference != NULL, {WSREP_OK, LS_TELL_WARNING, o->difference}},
         {true, {WSREP_OK, LS_TELL_NOTHING, NULL}},

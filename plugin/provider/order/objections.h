@@ -19,6 +19,7 @@ struct ls_objections {
     bool takes_back_sent;      /* it is a stream, and the server has taken back rows that it sent */
     bool returns_before_first; /* it is a stream, and rolls back to before its first row */
     bool is_xa;
+    bool may_not_stream;  /* it is a stream, and this node lacks the patches for that */
     enum ls_rc append_rc; /* a key or an event could not be added */
 
     /* Of its events. */

@@ -70,7 +70,7 @@ for i in 1 2 3; do load_stop "a$i"; done
 log_mark 1 2 3
 node_launch 1
 node_launch 2
-node_launch 3 --log-bin=bin
+node_launch 3 --innodb-flush-log-at-trx-commit=0
 for i in 1 2 3; do must node_wait $i 90; done
 for i in 1 2 3; do expect "nothing acknowledged by node$i is lost" nothing_lost "a$i" 1 t.k; done
 expect "the same rows everywhere" tables_equal "1 2 3" t.k t.parent t.child

@@ -8,6 +8,7 @@ mkdir "$LS_WORK/bin"
 LC_ALL=C sed 's/sql_service_handler/sql_service_handle_/' "$(command -v mariadbd)" >"$LS_WORK/bin/mariadbd"
 chmod -R 755 "$LS_WORK/bin"
 PATH=$LS_WORK/bin:$PATH
+export LS_NO_BINLOG=yes
 must cluster_prepare 2
 node_launch 1 --wsrep-new-cluster
 expect "the node refuses to start" ends_within 30 1
@@ -15,6 +16,14 @@ advice=$(grep -om 1 'Set innodb_flush_log_at_trx_commit=1 in its configuration' 
 must is_value "$advice"
 for i in 1 2; do NODE_CNF=$advice must node_configure $i; done
 expect "and starts with the setting that it names" node_start 1 --wsrep-new-cluster
+must sql 1 "CREATE DATABASE first; CREATE TABLE first.t (i INT PRIMARY KEY)"
+for _ in 1 2; do
+    advice+=$'\n'$(sql 1 "INSERT INTO first.t VALUES (1)" 2>&1 | sed -n 's/.*takes no writes.* under \[mysqld\]: //p' | tr ' ' '\n')
+    must node_stop 1
+    for i in 1 2; do NODE_CNF=$advice must node_configure $i; done
+    must node_start 1 --wsrep-new-cluster
+done
+expect "it takes writes with the settings that it has named" sql 1 "INSERT INTO first.t VALUES (1)"
 must node_start 2
 
 must sql 1 "CREATE DATABASE t; USE t; CREATE TABLE p (i INT PRIMARY KEY, v INT); CREATE TABLE c (i INT PRIMARY KEY, p INT, FOREIGN KEY (p) REFERENCES p (i));

@@ -32,6 +32,7 @@ static const struct row refusals[] = {
     {{.is_inconsistent = true}, WSREP_NODE_FAIL, LS_TELL_NOTHING, NULL},
     {{.takes_no_commits = true}, WSREP_CONN_FAIL, LS_TELL_NOTHING, NULL},
     {{.is_xa = true}, WSREP_SIZE_EXCEEDED, LS_TELL_UNSUPPORTED, "XA transactions"},
+    {{.may_not_stream = true}, WSREP_SIZE_EXCEEDED, LS_TELL_UNSUPPORTED, "does not stream"},
 };
 #define REFUSALS (sizeof(refusals) / sizeof(refusals[0]))
 

@@ -2,6 +2,7 @@
 #include "plugin/ctl/cmd/doctor/checks.h"
 
 #include "plugin/ctl/archive/health/health.h"
+#include "plugin/records/needed_settings.h"
 
 #include "plugin/ctl/cli/option_file.h"
 #include "plugin/problems/units.h"
@@ -67,8 +68,13 @@ static void check_binary_log(struct ls_doctor *d, const struct ls_ctl_node *n)
                          "log_slave_updates is OFF, so the binary log lacks the commits of the "
                          "other nodes. Replicas and point-in-time recovery lose them.");
     }
+    /* A log that only a server without patches needs is not meant for replicas. */
+    const char *name = strrchr(ls_ctl_variable(n, "log_bin_basename"), '/');
+    const bool is_for_replicas = name == NULL || strcmp(name + 1, LS_NEEDED_BINLOG_NAME) != 0;
+
     if (ls_doctor_variable_is_not(n, "sync_binlog", "1")) {
-        ls_doctor_report(d, n, LS_DOCTOR_WARNING, "Set sync_binlog=1.",
+        ls_doctor_report(d, n, is_for_replicas ? LS_DOCTOR_WARNING : LS_DOCTOR_NOTE,
+                         "Set sync_binlog=1.",
                          "sync_binlog is %s. The end of the binary log is lost in a power cut, and "
                          "its replicas must then be rebuilt.",
                          ls_ctl_variable(n, "sync_binlog"));

@@ -14,9 +14,11 @@
 #include "plugin/ctl/host/machine.h"
 #include "plugin/ctl/host/tls_files.h"
 #include "plugin/ctl/host/tls_trust.h"
+#include "plugin/ctl/host/unpatched_settings.h"
 #include "plugin/ctl/os/pinned.h"
 #include "plugin/ctl/schema/columns.h"
 #include "plugin/problems/backup.h"
+#include "plugin/records/needed_settings.h"
 #include "sst/state/fence.h"
 
 #include <inttypes.h>
@@ -220,10 +222,14 @@ static void check_to_lockstep(struct report *r, const struct ls_ctl_node *first)
             "needs an SST. Set rsync or mariabackup in the option file first",
             ls_ctl_variable(n, "wsrep_sst_method"));
     }
-    if (strncmp(version, "10.11.", 6) != 0 && strncmp(version, "11.8.", 5) != 0) {
+    if (ls_unpatched_is_likely(version, NULL) && !ls_doctor_variable_is(n, "log_bin", "ON")) {
+        add(r, BLOCKER, "With Lockstep, this node would take no writes: %s",
+            ls_needed_setting_advice(LS_NEEDS_BINLOG));
+    }
+    if (ls_unpatched_is_likely(version, NULL)) {
         add(r, WARNING,
             "Lockstep is tested with MariaDB 10.11 and 11.8, not with %s. It does not patch a "
-            "server of another series, which then keeps the faults that it has with Galera. Run "
+            "server of another series, which then refuses more, such as streaming. Run "
             "'lockstepctl test-server' on each host as root first: it checks that server, and "
             "admits the patches that work",
             version);

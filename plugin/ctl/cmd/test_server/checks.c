@@ -12,8 +12,8 @@
 #define BINLOG "log-bin=bin\nlog-slave-updates\n"
 
 const struct ls_lab_check ls_lab_checks[] = {
-    {LS_TESTED_UNPATCHED, "Without patches, the nodes stay equal and a crash loses no commit", "",
-     .ends_cluster = true, .is_unpatched = true, .run = ls_lab_check_unpatched},
+    {LS_TESTED_UNPATCHED, "Without patches, the nodes stay equal and a crash loses no commit",
+     BINLOG, .ends_cluster = true, .is_unpatched = true, .run = ls_lab_check_unpatched},
     {"rollback", "Rolled-back rows reach no other node", "", .run = ls_lab_check_rollback},
     {"answers", "After a conflict, a client gets OK only for what was done, and done once", "",
      .run = ls_lab_check_answers},

@@ -5,6 +5,7 @@
 #include "plugin/provider/mariadb/server/abi/connection_fields.h"
 #include "plugin/provider/mariadb/server/abi/server.h"
 #include "plugin/provider/mariadb/server/abi/symbols.h"
+#include "plugin/provider/mariadb/server/session/replayed_statement.h"
 #include "plugin/provider/mariadb/server/session/session.h"
 #include "plugin/provider/mariadb/server/session/statement_session.h"
 #include "plugin/server/constants.h"
@@ -12,12 +13,9 @@
 
 #include <string.h>
 
-static const char not_run[] = "The open transaction was committed, but a conflict has kept the "
-                              "rest of this statement from running. Repeat only this statement";
+static const char not_run[] = LS_REPLAYED_NOT_RUN;
 static const char program_ended[] = "The open transaction was committed, but a conflict has ended "
                                     "the stored program there. Its rest has not run";
-static const char no_result[] = "The statement was committed, but a conflict has cost it its "
-                                "result. Do not repeat it";
 
 /* The last transaction of this thread that had to be replayed. */
 static _Thread_local struct {
@@ -32,22 +30,9 @@ static bool is_in_state(const void *connection, const char *state)
     return strcmp(ls_symbols.transaction_state(connection), state) == 0;
 }
 
-static bool has_word(struct ls_lexer s, const char *word)
-{
-    return ls_lexer_seek(&s, word);
-}
-
-/* Whether the statement does nothing after the commit of its session's transaction. */
 static bool only_commits(const struct ls_lexer *s)
 {
-    return ls_lexer_is(s, "COMMIT") &&
-           (has_word(*s, "NO CHAIN") || (!has_word(*s, "CHAIN") && !ls_session_chains_commits()));
-}
-
-static bool returns_rows(const struct ls_lexer *s)
-{
-    return ls_lexer_is(s, "ANALYZE") || has_word(*s, "RETURNING") ||
-           (ls_session_selects() && !has_word(*s, "INTO"));
+    return ls_replayed_only_commits(*s, ls_lexer_is(s, "COMMIT") && ls_session_chains_commits());
 }
 
 static const char *error_after_replay(void)
@@ -56,7 +41,7 @@ static const char *error_after_replay(void)
     const struct ls_lexer s = ls_statement_parse(&text).at_verb;
 
     if (!ls_server_is_in_transaction()) {
-        return returns_rows(&s) ? no_result : NULL;
+        return ls_replayed_returns_rows(s, ls_session_selects()) ? LS_REPLAYED_NO_RESULT : NULL;
     }
     return only_commits(&s) ? NULL : not_run;
 }

@@ -5,6 +5,7 @@
 #include "plugin/provider/mariadb/server/abi/structs.h"
 #include "plugin/provider/mariadb/server/abi/symbols.h"
 #include "plugin/provider/mariadb/server/session/shared_limits.h"
+#include "plugin/provider/mariadb/server/sql/own_session.h"
 #include "plugin/server/constants.h"
 
 #include "plugin/binlog/ctas.h"
@@ -127,9 +128,39 @@ void ls_applier_limits_lift(void)
     }
 }
 
+static bool is_by_sql(void)
+{
+    return statement_time == NULL && ls_server_has_tables();
+}
+
+/* The limits that rows can meet. max_allowed_packet cannot be set for a session. */
+#define OF_ROWS                                                                                    \
+    "SET max_statement_time=0,sql_safe_updates=0,lock_wait_timeout=31536000,"                      \
+    "max_session_mem_used=1<<40,max_join_size=1<<62,tmp_disk_table_size=1<<40"                     \
+    "/*M!110500 ,max_tmp_session_space_usage=1<<40*/"
+_Static_assert(sizeof(OF_ROWS) <= SET_SIZE, "it fits an event");
+
+static _Thread_local bool is_lifted_by_sql;
+
+void ls_applier_limits_lift_by_sql(void)
+{
+    static const char all[] = OF_ROWS
+        ",updatable_views_with_limit=1,enforce_storage_engine=NULL,standard_compliant_cte=0,"
+        "sort_buffer_size=GREATEST(@@sort_buffer_size,2097152)";
+
+    if (!is_lifted_by_sql && is_by_sql() && ls_own_session_known() &&
+        ls_server_connection() != NULL) {
+        is_lifted_by_sql = ls_own_session_execute_here(all) == 0;
+    }
+}
+
 /* Writes the statement. Returns whether a new connection needs it. */
 static bool compose(char text[SET_SIZE])
 {
+    if (is_by_sql()) {
+        memcpy(text, OF_ROWS, sizeof(OF_ROWS));
+        return true;
+    }
     bool is_needed = (statement_time != NULL &&
                       *(const double *)ls_symbols.global_slot(statement_time, NULL, NULL) > 0) ||
                      (safe_updates != NULL &&
@@ -166,4 +197,11 @@ void *ls_applier_limits_lift_in_fragment(wsrep_buf_t *events)
     memcpy(copy + size, events->ptr, events->len);
     *events = (wsrep_buf_t){copy, size + events->len};
     return copy;
+}
+
+void *ls_applier_limits_lift_in_rows(wsrep_buf_t *events, bool is_replay)
+{
+    return is_by_sql() && (is_replay || !is_lifted_by_sql)
+               ? ls_applier_limits_lift_in_fragment(events)
+               : NULL;
 }

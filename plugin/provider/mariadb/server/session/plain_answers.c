@@ -1,0 +1,176 @@
+/* Reads the statement from the connection's description, and its command from the process list. */
+#include "plugin/provider/mariadb/server/session/plain_answers.h"
+
+#include "plugin/provider/mariadb/server/abi/mirror.h"
+#include "plugin/provider/mariadb/server/abi/server.h"
+#include "plugin/provider/mariadb/server/abi/symbols.h"
+#include "plugin/provider/mariadb/server/session/description.h"
+#include "plugin/provider/mariadb/server/session/replayed_statement.h"
+#include "plugin/provider/mariadb/server/session/session.h"
+#include "plugin/provider/mariadb/server/sql/local_sql.h"
+#include "plugin/server/constants.h"
+
+#include "wsrep/base/alloc.h"
+#include "wsrep/base/logger.h"
+#include "wsrep/base/text.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define BEGINNING_SIZE 1024
+#define STATEMENT_MAX (16 << 20)
+
+/* The first columns of SHOW PROCESSLIST. */
+enum { PROCESS_ID, PROCESS_USER, PROCESS_HOST, PROCESS_DB, PROCESS_COMMAND };
+
+/* The last commit of this thread. */
+static _Thread_local struct {
+    bool is_of_client, ends_transaction;
+    char beginning[BEGINNING_SIZE]; /* of its statement, if it ends an open transaction */
+} commit;
+
+static bool is_needed(void)
+{
+    const struct ls_symbols *s = &ls_symbols;
+
+    return ls_mirror_is_open() && !ls_patches_permit(LS_FOR_ANSWERS) && s->raise_error != NULL &&
+           s->transaction_state != NULL && s->lock != NULL && s->unlock != NULL &&
+           ls_server_connection() != NULL;
+}
+
+static struct ls_lexer at_verb(const char *statement, struct ls_sql_text *text)
+{
+    *text = (struct ls_sql_text){statement, strlen(statement), 0};
+    return ls_statement_parse(text).at_verb;
+}
+
+static void read_beginning(char out[BEGINNING_SIZE])
+{
+    char buffer[LS_DESCRIPTION_HEAD_SIZE + BEGINNING_SIZE];
+
+    ls_text_copy(out, BEGINNING_SIZE, ls_description_statement(buffer, sizeof(buffer)));
+}
+
+void ls_plain_answers_note_commit(void)
+{
+    commit.is_of_client = is_needed() && !ls_description_is_of_replica();
+    commit.ends_transaction = commit.is_of_client && ls_server_is_in_transaction();
+    if (commit.ends_transaction) {
+        read_beginning(commit.beginning);
+    }
+}
+
+static void close_connection(const char *why)
+{
+    char statement[sizeof("KILL CONNECTION 18446744073709551615")];
+
+    snprintf(statement, sizeof(statement), "KILL CONNECTION %lu", ls_server_connection_id());
+    const unsigned error = ls_local_sql_ask(statement, LS_HURRIED, NULL, NULL);
+    if (error == 0) {
+        ls_info(
+            "Connection %lu is closed: %s, and without patches (server.patches) it would get OK",
+            ls_server_connection_id(), why);
+    } else {
+        ls_error_log("Connection %lu gets OK, although %s: it cannot be closed (error %u). Check "
+                     "the rows of that client",
+                     ls_server_connection_id(), why, error);
+    }
+}
+
+struct process {
+    unsigned long id;
+    bool executes_bulk;
+};
+
+static void note_process(void *ctx, const struct ls_own_row *row)
+{
+    struct process *p = ctx;
+
+    if (row->count > PROCESS_COMMAND && row->values[PROCESS_ID] != NULL &&
+        row->values[PROCESS_COMMAND] != NULL &&
+        strtoul(row->values[PROCESS_ID], NULL, 10) == p->id) {
+        p->executes_bulk = strcmp(row->values[PROCESS_COMMAND], "Bulk_execute") == 0;
+    }
+}
+
+/* The server executes a bulk INSERT or REPLACE of values once, and keeps its error. It executes any
+ * other for each row of parameters, and clears the error after a release. */
+static bool forgets_error(void)
+{
+    struct process p = {.id = ls_server_connection_id()};
+    char *buffer = ls_alloc_raw(STATEMENT_MAX);
+    struct ls_sql_text text;
+
+    struct ls_lexer s = at_verb(ls_description_statement(buffer, STATEMENT_MAX), &text);
+    const bool may_loop = strchr(text.at, '?') != NULL &&
+                          (!ls_lexer_is(&s, "INSERT|REPLACE") || ls_lexer_seek(&s, "SELECT"));
+
+    free(buffer);
+    if (may_loop) {
+        (void)ls_local_sql_ask("SHOW PROCESSLIST", LS_HURRIED, note_process, &p);
+    }
+    return p.executes_bulk;
+}
+
+void ls_plain_answers_lost(void)
+{
+    if (!is_needed() ||
+        strcmp(ls_symbols.transaction_state(ls_server_connection()), "aborted") != 0 ||
+        ls_description_is_of_replica()) {
+        return;
+    }
+    if (ls_session_error() == 0) {
+        ls_symbols.raise_error(LS_ER_LOCK_DEADLOCK, 0);
+    }
+    if (forgets_error()) {
+        close_connection("its bulk statement has lost a conflict");
+    }
+}
+
+static void answer_autocommit(void)
+{
+    char *buffer = ls_alloc_raw(STATEMENT_MAX);
+    struct ls_sql_text text;
+    const struct ls_lexer s = at_verb(ls_description_statement(buffer, STATEMENT_MAX), &text);
+
+    if (ls_replayed_returns_rows(s, ls_lexer_is(&s, "SELECT|WITH"))) {
+        (void)ls_server_fail_statement(LS_REPLAYED_NO_RESULT);
+    }
+    free(buffer);
+}
+
+/* A stored program has given way to the statement that calls it by now. */
+static void answer_transaction(void)
+{
+    char now[BEGINNING_SIZE];
+    struct ls_sql_text text;
+
+    if (ls_replayed_only_commits(at_verb(commit.beginning, &text), ls_mirror_chains_commits())) {
+        return;
+    }
+    read_beginning(now);
+    if (strcmp(now, commit.beginning) == 0) {
+        (void)ls_server_fail_statement(LS_REPLAYED_NOT_RUN);
+    } else {
+        close_connection("its transaction is committed, but a conflict has kept a statement of its "
+                         "stored program from running");
+    }
+}
+
+void ls_plain_answers_replayed(void)
+{
+    void *connection = ls_server_connection();
+
+    if (!commit.is_of_client ||
+        strcmp(ls_symbols.transaction_state(connection), "committed") != 0) {
+        return;
+    }
+    ls_symbols.unlock(connection);
+    if (commit.ends_transaction) {
+        answer_transaction();
+    } else {
+        answer_autocommit();
+    }
+    ls_symbols.lock(connection);
+}

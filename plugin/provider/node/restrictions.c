@@ -1,0 +1,107 @@
+/* See restrictions.h. */
+#include "plugin/provider/node/restrictions.h"
+
+#include "plugin/provider/mariadb/admission.h"
+#include "plugin/provider/mariadb/server/abi/mirror.h"
+#include "plugin/provider/mariadb/server/abi/server.h"
+#include "plugin/provider/mariadb/server/abi/symbols.h"
+#include "plugin/provider/mariadb/server/session/session.h"
+#include "plugin/provider/mariadb/server/sql/local_sql.h"
+#include "plugin/provider/node/node.h"
+#include "plugin/records/needed_settings.h"
+
+#include "wsrep/base/logger.h"
+
+#include <stdio.h>
+
+#define TEXT_SIZE 512 /* the server cuts an error there */
+
+static bool lacks(ls_guarantee_set guarantee)
+{
+    return ls_mirror_is_open() && ls_admission_omits(guarantee);
+}
+
+static bool is_in_force(struct ls_provider *p)
+{
+    return ls_node_format(p) >= LS_FORMAT_RESTRICTIONS;
+}
+
+static bool repeats_statements(void)
+{
+    return lacks(LS_FOR_ANSWERS) && ls_mirror_autocommit_retries() > 0;
+}
+
+const char *ls_restrictions_missing_setting(void)
+{
+    if (lacks(LS_FOR_ROLLBACK) && !ls_server_has_binlog()) {
+        return LS_NEEDS_BINLOG;
+    }
+    return !ls_own_session_known() && repeats_statements() ? LS_NEEDS_NO_RETRY : NULL;
+}
+
+const char *ls_restrictions_write_obstacle(struct ls_provider *p)
+{
+    const char *variable = ls_session_write_obstacle();
+    const char *missing = ls_restrictions_missing_setting();
+
+    return variable == NULL && missing != NULL && is_in_force(p) ? missing : variable;
+}
+
+bool ls_restrictions_refuse_write(struct ls_provider *p)
+{
+    const char *missing = ls_restrictions_missing_setting();
+    char text[TEXT_SIZE];
+
+    if (missing == NULL || !is_in_force(p)) {
+        return false;
+    }
+    snprintf(text, sizeof(text), "This node takes no writes: %s",
+             ls_needed_setting_advice(missing));
+    (void)ls_server_fail_statement(text);
+    return true;
+}
+
+bool ls_restrictions_permit_streams(struct ls_provider *p)
+{
+    return (!lacks(LS_FOR_ROLLBACK) && !lacks(LS_FOR_DEADLOCK)) ||
+           !atomic_load(&p->state.storage_up) || !is_in_force(p);
+}
+
+void ls_restrictions_report(struct ls_provider *p)
+{
+    const char *missing = ls_restrictions_missing_setting();
+
+    if (missing != NULL && is_in_force(p)) {
+        ls_error_log("This node takes no writes: %s", ls_needed_setting_advice(missing));
+    } else if (missing != NULL) {
+        ls_warn("This node lacks a setting, and the cluster format cannot be raised: %s",
+                ls_needed_setting_advice(missing));
+    }
+}
+
+static bool set_global(const char *statement)
+{
+    return ls_local_sql_ask(statement, LS_HURRIED, NULL, NULL) == 0;
+}
+
+void ls_restrictions_enforce(struct ls_provider *p)
+{
+    if (repeats_statements() && set_global("SET GLOBAL wsrep_retry_autocommit = 0")) {
+        ls_info("wsrep_retry_autocommit is 0 now, because this node runs without patches "
+                "(server.patches): a repeated statement could store other values");
+    }
+    if (lacks(LS_FOR_ROLLBACK) && ls_server_has_binlog() && ls_mirror_limits_caches() &&
+        set_global(
+            "SET GLOBAL max_binlog_cache_size = DEFAULT, max_binlog_stmt_cache_size = DEFAULT")) {
+        ls_warn(
+            "max_binlog_cache_size and max_binlog_stmt_cache_size have their defaults now, because "
+            "this node runs without patches (server.patches): they would end its appliers too. "
+            "Limit transactions with wsrep_max_ws_size");
+    }
+    if (ls_mirror_is_open() && ls_mirror_streams() && !ls_restrictions_permit_streams(p) &&
+        set_global("SET GLOBAL wsrep_trx_fragment_size = 0")) {
+        ls_warn("wsrep_trx_fragment_size is 0 now, because this node runs without patches "
+                "(server.patches): a stream could leave rows of a failed statement on the other "
+                "nodes. Remove it from this node's configuration");
+    }
+}
