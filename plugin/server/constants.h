@@ -9,6 +9,9 @@
 /* ---- plugins and their variables ---- */
 
 #define LS_MYSQL_STORAGE_ENGINE_PLUGIN 1
+#define LS_MYSQL_AUTHENTICATION_PLUGIN 7
+#define LS_VALIDATION_PLUGIN 8
+#define LS_AUTHENTICATION_WITH_HASH 0x0202 /* the first version of that interface with `hash` */
 #define LS_PLUGIN_VERSION_MAJOR 1 /* of the interface that has struct ls_server_declaration */
 #define LS_ENGINE_VERSION_SHIFT                                                                    \
     8 /* a storage engine's descriptor has the release above these bits */
@@ -551,6 +554,7 @@ enum {
 #define LS_ER_ILLEGAL_VALUE_FOR_TYPE 1367
 #define LS_ER_VIEW_CHECK_FAILED 1369
 #define LS_ER_PROCACCESS_DENIED_ERROR 1370
+#define LS_ER_PASSWD_LENGTH 1372
 #define LS_ER_RESERVED_SYNTAX 1382
 #define LS_ER_KEY_PART_0 1391
 #define LS_ER_CANNOT_USER 1396
@@ -564,6 +568,7 @@ enum {
 #define LS_ER_TOO_BIG_SCALE 1425
 #define LS_ER_TOO_BIG_PRECISION 1426
 #define LS_ER_M_BIGGER_THAN_D 1427
+#define LS_ER_CANT_CREATE_FEDERATED_TABLE 1434
 #define LS_ER_TOO_BIG_DISPLAYWIDTH 1439
 #define LS_ER_DATETIME_FUNCTION_OVERFLOW 1441
 #define LS_ER_CANT_UPDATE_USED_TABLE_IN_SF_OR_TRG 1442
@@ -591,6 +596,7 @@ enum {
 #define LS_ER_FEATURE_NOT_SUPPORTED_WITH_PARTITIONING 1506
 #define LS_ER_PARTITION_DOES_NOT_EXIST 1507
 #define LS_ER_SAME_NAME_PARTITION 1517
+#define LS_ER_PLUGIN_IS_NOT_LOADED 1524
 #define LS_ER_WRONG_VALUE 1525
 #define LS_ER_NO_PARTITION_FOR_GIVEN_VALUE 1526
 #define LS_ER_BINLOG_ROW_WRONG_TABLE_DEF 1535
@@ -645,6 +651,7 @@ enum {
 #define LS_ER_TABLESPACE_MISSING 1812
 #define LS_ER_TABLESPACE_DISCARDED 1814
 #define LS_ER_INVALID_YEAR_COLUMN_LENGTH 1818
+#define LS_ER_NOT_VALID_PASSWORD 1819
 #define LS_ER_FK_NO_INDEX_CHILD 1821
 #define LS_ER_FK_NO_INDEX_PARENT 1822
 #define LS_ER_FK_CANNOT_OPEN_PARENT 1824

@@ -14,6 +14,8 @@
 #include "sql_sequence.h"
 #include "wsrep_mysqld.h"
 #include <my_crypt.h>
+#include <mysql/plugin_auth.h>
+#include <mysql/plugin_password_validation.h>
 
 #include "../storage/innobase/include/db0err.h"
 
@@ -336,6 +338,12 @@ INLINE void check_plugins()
     FIELD(ls_server_declaration, status_variables, st_maria_plugin, status_vars);
     FIELD(ls_server_declaration, variables, st_maria_plugin, system_vars);
     WHOLE(ls_server_declaration, "==", st_maria_plugin);
+    IS(LS_VALIDATION_PLUGIN, MariaDB_PASSWORD_VALIDATION_PLUGIN);
+    AT_MOST(LS_AUTHENTICATION_WITH_HASH, MYSQL_AUTHENTICATION_INTERFACE_VERSION);
+    FIELD(ls_server_authentication, version, st_mysql_auth, interface_version);
+    FIELD(ls_server_authentication, hash, st_mysql_auth, hash_password);
+    FIELD(ls_server_validation, version, st_mariadb_password_validation, interface_version);
+    FIELD(ls_server_validation, validate, st_mariadb_password_validation, validate_password);
     FIELD(ls_server_plugin, name, st_plugin_int, name);
     FIELD(ls_server_plugin, declaration, st_plugin_int, plugin);
     FIELD(ls_server_plugin, engine, st_plugin_int, data);

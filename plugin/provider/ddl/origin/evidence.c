@@ -2,6 +2,7 @@
 #include "plugin/provider/ddl/origin/evidence.h"
 
 #include "plugin/provider/ddl/failure.h"
+#include "plugin/provider/ddl/origin/passwords.h"
 #include "plugin/provider/ddl/rules/error_classes.h"
 #include "plugin/provider/mariadb/formats/rewrite.h"
 #include "plugin/provider/mariadb/server/abi/server.h"
@@ -56,7 +57,9 @@ void ls_evidence_before(struct ls_provider *p, const wsrep_key_t *keys, size_t c
         command == LS_COMMAND_MAINTAIN || command == LS_COMMAND_TRUNCATE) {
         read_tables(p, t);
     }
-    t->flags = ls_ddl_needs_holding(f) ? LS_DDL_FLAGS_HELD : LS_WS_PROMPT;
+    t->flags = ls_ddl_needs_holding(f) || ls_origin_passwords_secrecy() != LS_SECRECY_NONE
+                   ? LS_DDL_FLAGS_HELD
+                   : LS_WS_PROMPT;
 }
 
 static enum ls_ddl_change change_of(const struct ls_provider *p, const struct ls_local_toi *t)
@@ -101,6 +104,22 @@ static bool has_failed_locally(const struct ls_provider *p, const struct ls_loca
     return own.is_of_system && own.trace == LS_TRACE_NONE;
 }
 
+/* The same for a statement that may have a password. The other nodes would log its text, or accept
+ * the hash of a password that was rejected here. */
+static bool has_failed_with_secret(const struct ls_provider *p, const struct ls_local_toi *t,
+                                   unsigned error)
+{
+    const enum ls_secrecy secrecy = ls_origin_passwords_secrecy();
+    const bool is_of_object = ls_refusal_is_of_existence(error) ||
+                              error == LS_ER_PASSWORD_NO_MATCH ||
+                              error == LS_ER_CANT_CREATE_FEDERATED_TABLE;
+
+    return ((secrecy == LS_SECRECY_SINGLE && is_of_object) ||
+            ((secrecy == LS_SECRECY_SINGLE || secrecy == LS_SECRECY_GRANT) &&
+             ls_refusal_is_of_password(error))) &&
+           change_of(p, t) == LS_CHANGE_NOTHING;
+}
+
 struct ls_ddl_ending ls_evidence_after(struct ls_provider *p, const struct ls_local_toi *t,
                                        const wsrep_buf_t *error)
 {
@@ -119,7 +138,7 @@ struct ls_ddl_ending ls_evidence_after(struct ls_provider *p, const struct ls_lo
         return e;
     }
     e.refused = refusal == LS_REFUSAL_SESSION ||
-                (held && (refusal == LS_REFUSAL_METHOD ||
+                (held && (refusal == LS_REFUSAL_METHOD || has_failed_with_secret(p, t, e.error) ||
                           (t->facts.has_only_text && e.error == LS_ER_STATEMENT_TIMEOUT) ||
                           (e.error != 0 && has_failed_locally(p, t, e.error))));
     if (ls_refusal_is_of_function_body(e.error) && ls_accounts_may_have_changed()) {

@@ -13,6 +13,7 @@
 #include "plugin/provider/ddl/mark.h"
 #include "plugin/provider/ddl/origin/build.h"
 #include "plugin/provider/ddl/origin/evidence.h"
+#include "plugin/provider/ddl/origin/passwords.h"
 #include "plugin/provider/ddl/origin/table_fence.h"
 #include "plugin/provider/ddl/origin/unable.h"
 #include "plugin/provider/ddl/origin/unknown_session.h"
@@ -303,6 +304,9 @@ static enum ls_unsafe_turn examine_at_turn(struct ls_provider *p, const struct r
     if (r->first != 0) {
         return ls_origin_build_may_finish(true) ? LS_UNSAFE_EXECUTE : LS_UNSAFE_REFUSE;
     }
+    if (!ls_origin_passwords_still_fit()) {
+        return LS_UNSAFE_REFUSE;
+    }
     if (is_held() && ls_build_guard_holds(p, r->keys, r->key_count, local.run.events)) {
         return LS_UNSAFE_REORDER;
     }
@@ -324,7 +328,8 @@ static wsrep_status_t enter(struct ls_provider *p, struct ls_trx *toi, const str
 {
     struct ls_ddl_turn turn = {.repeat = ls_ddl_repeat_of(&local.facts),
                                .sent_us = sent_us,
-                               .ends_first = ls_unknown_session_may_fail_late()};
+                               .ends_first = ls_unknown_session_may_fail_late() ||
+                                             ls_origin_passwords_are_hashed()};
 
     ordered_count++;
     if (withdrawals > 0) {
@@ -428,6 +433,7 @@ static void forget_local(struct ls_provider *p)
 {
     ls_unsafe_end(p);
     ls_public_session_end();
+    ls_origin_passwords_end();
     free(local.note);
     free(local.shared_text);
     local = (struct ls_local_toi){0};
@@ -536,16 +542,23 @@ wsrep_status_t ls_toi_start(wsrep_t *self, wsrep_conn_id_t conn, const wsrep_key
         return WSREP_NOT_ALLOWED; /* one connection runs one statement at a time */
     }
     const struct ls_origin_build_statement *built = ls_origin_build_returning();
+    wsrep_buf_t events = count == 1 ? action[0] : (wsrep_buf_t){"", 0};
+    const bool is_refused = built == NULL && !ls_origin_passwords_begin(&events);
     const struct request r =
         built != NULL ? (struct request){conn, built->keys, built->key_count, &built->events,
                                          1,    flags,       built->first}
-                      : (struct request){conn, keys, keys_num, action, count, flags, 0};
-    wsrep_status_t status = start(p, &r, meta);
+                      : (struct request){conn,  keys,  keys_num, count == 1 ? &events : action,
+                                         count, flags, 0};
+    wsrep_status_t status = is_refused ? WSREP_NOT_ALLOWED : start(p, &r, meta);
     local.run.events = (wsrep_buf_t){"", 0}; /* the server frees them */
     if (status == WSREP_OK) {                /* the node may have become a donor meanwhile */
         ls_backup_hold_ordered(p, meta->gtid.seqno);
         ls_node_binlog_statement_begin(p);
+        ls_origin_passwords_show_hashes();
     } else {
+        if (status != WSREP_TRX_FAIL) { /* else the server replicates its text again */
+            ls_origin_passwords_hide_text();
+        }
         ls_backup_hold_end();
         forget_local(p);
         if (built == NULL) {

@@ -85,6 +85,12 @@ bool ls_refusal_is_of_existence(unsigned error)
     return is_among(error, errors, sizeof(errors) / sizeof(errors[0]));
 }
 
+bool ls_refusal_is_of_password(unsigned error)
+{
+    return error == LS_ER_NOT_VALID_PASSWORD || error == LS_ER_PASSWD_LENGTH ||
+           error == LS_ER_PLUGIN_IS_NOT_LOADED;
+}
+
 bool ls_refusal_is_of_rows(unsigned error)
 {
     static const unsigned errors[] = {

@@ -133,6 +133,20 @@ struct ls_server_declaration {
     unsigned unused_maturity;
 };
 
+/* The beginning of an st_mysql_auth */
+struct ls_server_authentication {
+    int version;
+    void *unused[2];
+    int (*hash)(const char *password, size_t len, char *hash, size_t *hash_len);
+};
+
+/* An st_mariadb_password_validation */
+struct ls_server_validation {
+    int version;
+    int (*validate)(const struct ls_server_text *user, const struct ls_server_text *password,
+                    const struct ls_server_text *host);
+};
+
 /* The beginning of an st_plugin_int */
 struct ls_server_plugin {
     struct ls_server_text name;

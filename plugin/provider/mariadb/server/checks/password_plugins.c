@@ -1,0 +1,200 @@
+/* Finds the plugins by the declarations that their libraries export. */
+#include "plugin/provider/mariadb/server/checks/password_plugins.h"
+
+#include "plugin/provider/mariadb/formats/password_hash.h"
+#include "plugin/provider/mariadb/server/abi/patches.h"
+#include "plugin/provider/mariadb/server/abi/structs.h"
+#include "plugin/provider/mariadb/server/session/session.h"
+#include "plugin/provider/mariadb/server/sql/own_session.h"
+#include "plugin/sql/passwords.h"
+#include "plugin/sql/rewrite.h"
+
+#include "wsrep/base/alloc.h"
+#include "wsrep/base/text.h"
+#include "wsrep/os/libraries.h"
+#include "wsrep/os/thread.h"
+
+#include <stdio.h>
+#include <string.h>
+#include <strings.h>
+
+#define DECLARATIONS "_maria_plugin_declarations_"
+#define HASH_SIZE 1024
+#define HASH_ATTEMPTS 100 /* a random salt may have a quote */
+#define QUERY_SIZE 2048
+#define NAME_SIZE 192 /* for ls_sql_literal() */
+
+/* ---- queries ---- */
+
+struct question {
+    const char *query;
+    char *answer;
+    bool is_answered;
+};
+
+static void take_first(void *ctx, const struct ls_own_row *row)
+{
+    const struct question *q = ctx;
+
+    ls_text_copy(q->answer, LS_PLUGIN_NAME_SIZE, row->values[0] != NULL ? row->values[0] : "");
+}
+
+static void *run_query(void *arg)
+{
+    struct question *q = arg;
+    struct ls_own_session s;
+
+    q->is_answered =
+        ls_own_session_open(&s) && ls_own_session_query(&s, q->query, take_first, q) == 0;
+    ls_own_session_close(&s);
+    return NULL;
+}
+
+/* Copies the one value of a query, or "". It runs on another thread, because this one's connection
+ * is in the middle of its statement. */
+static bool ask(const char *query, char answer[LS_PLUGIN_NAME_SIZE])
+{
+    struct question q = {query, answer, false};
+    ls_thread thread;
+
+    answer[0] = '\0';
+    if (ls_own_session_known() && ls_thread_start(&thread, "ls-accounts", run_query, &q)) {
+        ls_thread_join(thread);
+    }
+    return q.is_answered;
+}
+
+bool ls_password_plugins_prefer_old(void)
+{
+    char text[LS_PLUGIN_NAME_SIZE];
+
+    ls_session_unusual_settings(true, text, sizeof(text));
+    if (strstr(text, "old_passwords=") != NULL || ls_patches_admitted() == LS_PATCHES_ALL) {
+        return strstr(text, "old_passwords=1") != NULL;
+    }
+    return ask("SELECT @@global.old_passwords", text) && strcmp(text, "1") == 0;
+}
+
+/* The server takes the first plugin that has passwords. In the list auth_or, an empty element
+ * stands for the account's main plugin. */
+bool ls_password_plugins_of_account(const char *user, const char *host,
+                                    char plugin[LS_PLUGIN_NAME_SIZE], bool *is_later)
+{
+    char answer[LS_PLUGIN_NAME_SIZE], query[QUERY_SIZE], user_text[LS_SQL_LITERAL_SIZE],
+        host_text[LS_SQL_LITERAL_SIZE];
+
+    if (strlen(user) > NAME_SIZE || strlen(host) > NAME_SIZE) {
+        return false;
+    }
+    snprintf(query, sizeof(query),
+             "SELECT SQL_NO_CACHE CONCAT(place > 1, IF(JSON_LENGTH(Priv, '$.auth_or') > 1 OR "
+             "JSON_VALUE(Priv, '$.plugin') NOT IN ('" LS_PLUGIN_NATIVE_PASSWORD
+             "', '" LS_PLUGIN_OLD_PASSWORD "'), IFNULL(name, JSON_VALUE(Priv, '$.plugin')), '')) "
+             "FROM mysql.global_priv, JSON_TABLE(IFNULL(JSON_EXTRACT(Priv, '$.auth_or'), '[{}]'), "
+             "'$[*]' COLUMNS (place FOR ORDINALITY, name TEXT CHARSET utf8mb4 COLLATE utf8mb4_bin "
+             "PATH '$.plugin')) AS plugins WHERE User = %s AND LOWER(Host) = LOWER(%s) AND "
+             "IFNULL(name, JSON_VALUE(Priv, '$.plugin')) NOT IN ('unix_socket', 'pam', 'gssapi') "
+             "ORDER BY place LIMIT 1",
+             ls_sql_literal(user, user_text), ls_sql_literal(host, host_text));
+    const bool is_known = ask(query, answer);
+    *is_later = answer[0] == '1';
+    ls_text_copy(plugin, LS_PLUGIN_NAME_SIZE, answer + (answer[0] != '\0'));
+    return is_known;
+}
+
+/* ---- hashes ---- */
+
+struct hashing {
+    const char *plugin, *password;
+    size_t len;
+    char *hash;
+};
+
+static void hash_by_library(void *ctx, const void *declarations)
+{
+    struct hashing *h = ctx;
+
+    for (const struct ls_server_declaration *d = declarations; d->info != NULL; d++) {
+        const struct ls_server_authentication *info = d->info;
+
+        if (d->type != LS_MYSQL_AUTHENTICATION_PLUGIN || strcasecmp(d->name, h->plugin) != 0 ||
+            info->version < LS_AUTHENTICATION_WITH_HASH || info->hash == NULL) {
+            continue;
+        }
+        for (int i = 0; i < HASH_ATTEMPTS && h->hash == NULL; i++) {
+            char hash[HASH_SIZE];
+            size_t len = sizeof(hash) - 1;
+
+            if (info->hash(h->password, h->len, hash, &len) == 0 && len < sizeof(hash) &&
+                ls_passwords_hash_is_plain(hash, len)) {
+                h->hash = memcpy(ls_alloc(len + 1), hash, len);
+            }
+        }
+    }
+}
+
+char *ls_password_plugins_hash(const char *plugin, const char *password, size_t len)
+{
+    struct hashing h = {plugin, password, len, NULL};
+
+    if (strcasecmp(plugin, LS_PLUGIN_NATIVE_PASSWORD) == 0) {
+        return ls_password_hash_native(password, len);
+    }
+    if (strcasecmp(plugin, LS_PLUGIN_OLD_PASSWORD) == 0) {
+        return ls_password_hash_old(password, len);
+    }
+    ls_libraries_each_with(DECLARATIONS, hash_by_library, &h);
+    return h.hash;
+}
+
+/* ---- validation ---- */
+
+struct validating {
+    struct ls_server_text user, host, password;
+    char *plugin;
+    enum ls_validation result;
+};
+
+/* A library stays loaded if its plugin is switched off. */
+static bool may_be_active(const char *plugin)
+{
+    char query[QUERY_SIZE], name[LS_SQL_LITERAL_SIZE], status[LS_PLUGIN_NAME_SIZE];
+
+    snprintf(query, sizeof(query),
+             "SELECT PLUGIN_STATUS FROM information_schema.PLUGINS WHERE PLUGIN_NAME = %s",
+             ls_sql_literal(plugin, name));
+    return !ask(query, status) || strcmp(status, "ACTIVE") == 0;
+}
+
+static void validate_by_library(void *ctx, const void *declarations)
+{
+    struct validating *v = ctx;
+
+    for (const struct ls_server_declaration *d = declarations; d->info != NULL; d++) {
+        const struct ls_server_validation *info = d->info;
+
+        if (v->result != LS_VALIDATION_PASSED || d->type != LS_VALIDATION_PLUGIN ||
+            !may_be_active(d->name)) {
+            continue;
+        }
+        ls_text_copy(v->plugin, LS_PLUGIN_NAME_SIZE, d->name);
+        if (strcmp(d->name, "simple_password_check") != 0 &&
+            strcmp(d->name, "cracklib_password_check") != 0) {
+            v->result = LS_VALIDATION_UNKNOWN;
+        } else if (info->validate(&v->user, &v->password, &v->host) != 0) {
+            v->result = LS_VALIDATION_REJECTED;
+        }
+    }
+}
+
+enum ls_validation ls_password_plugins_validate(const char *user, const char *host,
+                                                const char *password, size_t len,
+                                                char plugin[LS_PLUGIN_NAME_SIZE])
+{
+    struct validating v = {
+        {user, strlen(user)}, {host, strlen(host)}, {password, len}, plugin, LS_VALIDATION_PASSED};
+
+    plugin[0] = '\0';
+    ls_libraries_each_with(DECLARATIONS, validate_by_library, &v);
+    return v.result;
+}

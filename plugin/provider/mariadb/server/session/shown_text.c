@@ -1,0 +1,17 @@
+/* The process list copies the text under the connection's lock. */
+#include "plugin/provider/mariadb/server/session/shown_text.h"
+
+#include "plugin/provider/mariadb/server/abi/server.h"
+#include "plugin/provider/mariadb/server/abi/symbols.h"
+#include "plugin/provider/mariadb/server/session/session.h"
+
+void ls_shown_text_replace(const struct ls_server_text *with)
+{
+    const struct ls_server_text *text = ls_session_text();
+
+    if (text != NULL && ls_symbols.lock != NULL && ls_symbols.unlock != NULL) {
+        ls_symbols.lock(ls_server_connection());
+        *(struct ls_server_text *)text = *with;
+        ls_symbols.unlock(ls_server_connection());
+    }
+}

@@ -1,0 +1,55 @@
+/* Finds the passwords that a statement has in clear, and puts hashes in their place. The text may
+ * be any bytes. */
+#ifndef LS_SQL_PASSWORDS_H
+#define LS_SQL_PASSWORDS_H
+
+#include "plugin/sql/lexer.h"
+
+enum ls_password_form {
+    LS_PASSWORD_BY,      /* IDENTIFIED BY 'x' */
+    LS_PASSWORD_VIA,     /* IDENTIFIED VIA plugin USING PASSWORD('x') */
+    LS_PASSWORD_SET,     /* SET PASSWORD = PASSWORD('x') */
+    LS_PASSWORD_SET_OLD, /* SET PASSWORD = OLD_PASSWORD('x') */
+};
+
+/* Bytes in the statement's character set, with a NUL behind them. */
+struct ls_password_text {
+    char *at;
+    size_t len;
+};
+
+struct ls_password {
+    enum ls_password_form form;
+    size_t begin, end; /* what the hash replaces */
+    struct ls_password_text clear;
+    struct ls_password_text plugin;     /* of LS_PASSWORD_VIA */
+    struct ls_password_text user, host; /* NULL: the session's account */
+    char *hash;                         /* the caller's, for free() */
+};
+
+enum ls_secrecy {
+    LS_SECRECY_NONE,
+    /* It may have a password or a hash. A failure may leave a part of it done: */
+    LS_SECRECY_COMPOUND, /* whatever the error is */
+    LS_SECRECY_GRANT,    /* unless the server has rejected the password */
+    LS_SECRECY_SINGLE,   /* unless it is that, or an object exists or is missing */
+};
+
+struct ls_passwords {
+    enum ls_secrecy secrecy;
+    struct ls_password *at; /* those that can be hashed. An empty password is none */
+    size_t count;
+};
+
+/* collation: the name of the client's, which tells whether a character can end like a quote or a
+ * backslash. */
+struct ls_passwords ls_passwords_find(const struct ls_sql_text *text, const char *collation);
+void ls_passwords_free(struct ls_passwords *all);
+
+/* Whether a hash reads alike between quotes in any session. */
+bool ls_passwords_hash_is_plain(const char *hash, size_t len);
+/* Returns the text with the hashes, for free(), or NULL if it has no password. A NUL follows it. */
+char *ls_passwords_replace(const struct ls_sql_text *text, const struct ls_passwords *all,
+                           size_t *len);
+
+#endif
