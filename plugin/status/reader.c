@@ -71,7 +71,7 @@ bool reader_asks_for_proxy(void *connection, char *addresses, size_t size)
 
 /* Asks for no privilege, and learns which ones the account has. A check of PROCESS itself would
  * count each reader without it in Access_denied_errors. */
-bool reader_may_see_keys(void *connection)
+bool reader_may_see_names(void *connection)
 {
     bool (*denies)(void *thd, uint64_t wanted, const char *schema, uint64_t *granted, void *cache,
                    bool needs_no_schema, bool no_error) = NULL;
@@ -80,4 +80,11 @@ bool reader_may_see_keys(void *connection)
     return find(SYMBOL_CHECK_ACCESS, (void *)&denies) &&
            !denies(connection, 0, NULL, &granted, NULL, true, true) &&
            (granted & LS_PROCESS_ACL) != 0;
+}
+
+int lockstep_hides_names_v1(void)
+{
+    void *connection = reader_connection();
+
+    return connection != NULL && !reader_may_see_names(connection);
 }

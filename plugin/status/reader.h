@@ -14,6 +14,9 @@ bool reader_shows_status(void *connection);
  * next comment, or "". */
 bool reader_asks_for_proxy(void *connection, char *addresses, size_t size);
 /* Whether it has the PROCESS privilege; false also if the server cannot be asked. */
-bool reader_may_see_keys(void *connection);
+bool reader_may_see_names(void *connection);
+
+/* For the provider: whether this thread serves a client without that privilege. */
+__attribute__((visibility("default"))) int lockstep_hides_names_v1(void);
 
 #endif

@@ -6,6 +6,7 @@
 #include "plugin/status/symbols.h"
 
 #include "plugin/health/token.h"
+#include "plugin/problems/public.h"
 #include "wsrep/base/disabled.h"
 
 #include <dlfcn.h>
@@ -15,6 +16,7 @@
 #include <mysql_version.h>
 #include <mysqld_error.h>
 #include <stdio.h>
+#include <stdlib.h>
 
 /* The server exports these functions of its plugin interface. The headers would call them through
  * tables that only libmysqlservices.a declares, and not every distribution ships that. */
@@ -25,19 +27,26 @@ void *thd_calloc(MYSQL_THD thd, size_t size);
 char *thd_strdup(MYSQL_THD thd, const char *text);
 void my_printf_error(unsigned number, const char *format, unsigned long flags, ...);
 
+#define NAME_SIZE 128
 #define ROWS_MAX (2 * LOCKSTEP_STATUS_VARS + 3 * LOCKSTEP_ROWS_MAX)
 
 /* The rows that one statement shows. They and their texts are in the statement's memory. */
 struct list {
     MYSQL_THD thd;
     struct st_mysql_show_var *next, *end;
+    bool shows_names; /* of databases, tables and accounts, and key values */
 };
 
 static void add_list_row(void *ctx, const char *name, const char *value)
 {
     struct list *l = ctx;
-    struct st_mysql_show_var row = {thd_strdup(l->thd, name), thd_strdup(l->thd, value), SHOW_CHAR};
+    char full_name[NAME_SIZE];
 
+    snprintf(full_name, sizeof(full_name), "lockstep_%s", name);
+    char *hidden = l->shows_names ? NULL : ls_public_value(full_name, value);
+    struct st_mysql_show_var row = {thd_strdup(l->thd, name),
+                                    thd_strdup(l->thd, hidden != NULL ? hidden : value), SHOW_CHAR};
+    free(hidden);
     if (l->next < l->end && row.name != NULL && row.value != NULL) {
         *l->next++ = row;
     }
@@ -48,8 +57,7 @@ static void add_list_row(void *ctx, const char *name, const char *value)
 static void add_long_lists(struct list *l)
 {
     status_each_row(LOCKSTEP_ROWS_EVENTS, add_list_row, l);
-    status_each_row(reader_may_see_keys(l->thd) ? LOCKSTEP_ROWS_CONFLICT_KEYS
-                                                : LOCKSTEP_ROWS_CONFLICTS,
+    status_each_row(l->shows_names ? LOCKSTEP_ROWS_CONFLICT_KEYS : LOCKSTEP_ROWS_CONFLICTS,
                     add_list_row, l);
 }
 
@@ -70,7 +78,7 @@ static int show_all(MYSQL_THD thd, struct st_mysql_show_var *var, void *buf,
         status_note_proxy_check(proxies);
     }
     if (rows != NULL) {
-        struct list list = {owner, rows, rows + ROWS_MAX};
+        struct list list = {owner, rows, rows + ROWS_MAX, reader_may_see_names(owner)};
 
         status_each_value(add_list_row, &list);
         status_each_further_value(add_list_row, &list);

@@ -1,5 +1,5 @@
 -- The status plugin's lists as tables. Run this once, on any node; the views are replicated, and each node shows its own rows.
--- On a node without the plugin they are empty. Key values need the reader's PROCESS privilege.
+-- On a node without the plugin they are empty. Names of tables and key values need the reader's PROCESS privilege.
 CREATE DATABASE IF NOT EXISTS lockstep;
 
 CREATE OR REPLACE SQL SECURITY INVOKER VIEW lockstep.members AS SELECT

@@ -216,7 +216,7 @@ static void print_summary(struct summary *s)
                (const char *[]){"time_ms", "kind", "table", "key", "loser_node", "loser_connection",
                                 "winner_node", "winner_connection", "winner_seqno", NULL});
     if (s->keys_hidden) {
-        ls_ctl_warn("Keys are hidden: the account lacks the PROCESS privilege");
+        ls_ctl_warn("Tables and keys are hidden: the account lacks the PROCESS privilege");
     }
     ls_ctl_print_json(json_pack("{s:I, s:o, s:o, s:o, s:b, s:O}", "total", (json_int_t)s->total,
                                 "tables", tables, "keys", keys, "latest", latest, "keys_hidden",
@@ -282,7 +282,8 @@ const struct ls_ctl_command ls_ctl_conflicts_command = {
         "it. The command merges the lists of all nodes. Tables are counted since each server "
         "started; "
         "keys come from the latest 100 conflicts of each node.\n\n"
-        "It needs the status plugin, and the `PROCESS` privilege to see keys. The exit code is 1 "
+        "It needs the status plugin, and the `PROCESS` privilege to see tables and keys. The exit "
+        "code is 1 "
         "if "
         "a node is missing or could not be asked. The JSON has `total`, `tables`, `keys`, "
         "`latest`, "

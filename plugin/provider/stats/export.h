@@ -34,7 +34,7 @@ typedef int (*lockstep_status_fn)(struct lockstep_status *out);
 typedef int (*lockstep_variables_fn)(void (*fn)(void *ctx, const char *name, const char *value),
                                      void *ctx);
 
-/* The one symbol that the provider looks up in the plugin (early_health.h). options: the server's,
+/* The provider looks this symbol up in the plugin (early_health.h). options: the server's,
  * as from ls_script_options_of_server(); NULL ends that endpoint, if it still runs. */
 #define LOCKSTEP_EARLY_HEALTH_SYMBOL "lockstep_early_health_v1"
 typedef void (*lockstep_early_health_fn)(const char *options);

@@ -11,8 +11,10 @@
 #include "plugin/provider/transfer/context.h"
 #include "plugin/records/rotation.h"
 
+#include "plugin/problems/public.h"
 #include "wsrep/base/assert.h"
 #include "wsrep/os/clock.h"
+#include "wsrep/os/libraries.h"
 
 #include <stdarg.h>
 #include <stdio.h>
@@ -320,6 +322,25 @@ static void add_group(const struct snapshot *s, struct answer *a)
     add_text(a, "gmcast_segment", "%u", s->segment);
 }
 
+static void ask_plugin(void *hides, const void *address)
+{
+    int (*fn)(void) = NULL;
+
+    memcpy((void *)&fn, (const void *)&address, sizeof(fn));
+    *(bool *)hides = fn() != 0;
+}
+
+/* Only the status plugin can tell the reader's privileges (plugin/status/reader.h). */
+static void add_schema_change(struct answer *a, const char *change)
+{
+    bool hides = false;
+
+    ls_libraries_each_with("lockstep_hides_names_v1", ask_plugin, &hides);
+    char *hidden = hides ? ls_public_value("wsrep_schema_change", change) : NULL;
+    add_text(a, "schema_change", "%s", hidden != NULL ? hidden : change);
+    free(hidden);
+}
+
 struct wsrep_stats_var *ls_wsrep_stats_get(wsrep_t *self)
 {
     struct ls_provider *p = ls_node_of(self);
@@ -349,7 +370,7 @@ struct wsrep_stats_var *ls_wsrep_stats_get(wsrep_t *self)
     char change[LS_CHANGE_TEXT_SIZE];
     ls_change_describe(p, change);
     if (change[0] != '\0') { /* in a cluster at rest, the names are exactly Galera's */
-        add_text(a, "schema_change", "%s", change);
+        add_schema_change(a, change);
     }
     free(all);
     return a->vars; /* the first field of the answer; ended by a NULL name from calloc */

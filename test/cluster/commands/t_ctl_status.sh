@@ -45,8 +45,8 @@ expect "and names table, key and both nodes" ctl_json 'j["total"] == 3 and j["ta
     [(k["key"], k["count"]) for k in j["keys"]] == [("42", 3)] and
     [(c["loser_node"], c["winner_node"]) for c in j["latest"]] == [("node2", "node1")] * 3'
 expect "without PROCESS" ctl_exits 0 3 conflicts --user=plain --since=1h
-expect "tables are shown" ctl_said "^ +3 +t.a'b$"
-expect "and keys are hidden" ctl_said "Keys are hidden.*PROCESS"
+expect "they are counted" ctl_said "^ +3 +[(]hidden[)]"
+expect "and names and keys are hidden" ctl_said "Tables and keys are hidden.*PROCESS"
 
 expect "upgrade-format asks first" ctl_exits 4 2 upgrade-format
 expect "and takes no for an answer" exits_with 4 at_terminal n 2 upgrade-format
