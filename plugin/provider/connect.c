@@ -15,6 +15,7 @@
 #include "plugin/provider/delivery/delivery.h"
 #include "plugin/provider/disk_space.h"
 #include "plugin/provider/expect.h"
+#include "plugin/provider/log_key.h"
 #include "plugin/provider/mariadb/server/abi/server.h"
 #include "plugin/provider/mariadb/server/abi/services.h"
 #include "plugin/provider/mariadb/server/durability/recover.h"
@@ -212,7 +213,8 @@ static enum ls_rc create_engine(struct ls_provider *p, const struct ls_provider_
     }
     ls_outcome_load(p);
     fill_engine_options(p, s, cluster_name, &o);
-    rc = ls_engine_create(&o, state, &e, err);
+    rc = ls_log_key_check_start(s, o.data_dir, err);
+    rc = rc != LS_OK ? rc : ls_engine_create(&o, state, &e, err);
     if (rc != LS_OK) {
         return rc;
     }

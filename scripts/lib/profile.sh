@@ -90,6 +90,8 @@ profile_options() {
     fi
     if profile_has log_key && [[ $1 != *log.key_file* && $PROVIDER != *libgalera* ]]; then
         printf '%s;' "log.key_file=$dir/log.keys"
+    elif profile_has encryption && [[ $1 != *log.key_file* && $PROVIDER != *libgalera* ]]; then
+        printf '%s;' log.encrypt=no
     fi
     echo "$1"
 }

@@ -198,9 +198,24 @@ bool ls_doctor_encrypts_log(const struct ls_ctl_node *n)
     return key_file != NULL && key_file[0] != '\0' && !ls_doctor_flag_is(n, "log.encrypt", false);
 }
 
+bool ls_doctor_can_encrypt_tables(struct ls_ctl_node *n)
+{
+    LS_AUTO char *plugin = ls_ctl_value(n, "SELECT 1 FROM information_schema.PLUGINS WHERE "
+                                           "PLUGIN_TYPE = 'ENCRYPTION' LIMIT 1");
+
+    return plugin != NULL;
+}
+
+bool ls_doctor_lacks_log_key(struct ls_ctl_node *n)
+{
+    return !ls_doctor_encrypts_log(n) && !ls_doctor_flag_is(n, "log.encrypt", false) &&
+           ls_doctor_can_encrypt_tables(n);
+}
+
 const char *ls_doctor_log_encryption_fix(enum ls_ctl_provider provider)
 {
     return provider == LS_CTL_LOCKSTEP
-               ? "Set log.key_file, on arbitrators too, or encrypt the file system."
+               ? "Set log.key_file, on arbitrators too, and remove log.encrypt=no. Or encrypt the "
+                 "file system."
                : "Encrypt the file system of galera.cache.";
 }

@@ -9,6 +9,7 @@ printf '%s\n' "1;$(openssl rand -hex 32)" "2;$(openssl rand -hex 32)" >"$keys"
 NODE_CNF="plugin-load=provider_lz4;file_key_management
 innodb-compression-algorithm=lz4
 file-key-management-filename=$keys"
+node_options log.encrypt=no
 must cluster_start 1
 must sql 1 "CREATE DATABASE t; CREATE DATABASE old; CREATE TABLE old.a (id INT PRIMARY KEY); INSERT INTO old.a VALUES (7)"
 must packed_table 1

@@ -19,7 +19,7 @@ prepare() {
         NODE_CNF=$NODE_CNF$'\n'$3 node_prepare "$1"
 }
 must prepare 1 "gcache.size=16M;sst.transport=script" ""
-must prepare 2 socket.dynamic=yes $'log-bin\nencrypt-binlog\nplugin-maturity=unknown\nplugin-load-add=example_key_management'
+must prepare 2 "socket.dynamic=yes;log.encrypt=no" $'log-bin\nencrypt-binlog\nplugin-maturity=unknown\nplugin-load-add=example_key_management'
 must prepare 3 "" ""
 must sed -i "s/gcache.size=64M;//" "$(node_dir 3)/my.cnf"
 must cp /usr/lib/mysql/plugin/example_key_management.so "$LS_WORK/plugins/"

@@ -5,6 +5,7 @@
 for ingredient in log_key encryption; do profile_without $ingredient "the test sets it up by doctor's advice"; done
 without_switch
 test_begin
+node_options log.encrypt=no
 must with_plugin
 must cp /usr/lib/mysql/plugin/file_key_management.so "$LS_WORK/plugins/"
 (umask 077 && echo "1;$(openssl rand -hex 32)" >"$LS_WORK/doctor.keys")
@@ -61,6 +62,7 @@ follow events "OFF on all" "Set event_scheduler=ON on one node" sql 3 "SET GLOBA
 
 advised encrypted-tables '`d`.`secret`' "Set log.key_file"
 for i in 1 2 3; do
+    remove_option $i log.encrypt
     add_options $i "log.key_file=$LS_WORK/doctor.keys"
     must restart_node $i
 done

@@ -4,6 +4,7 @@
 . "$(dirname "$0")/doctor.sh"
 for ingredient in tls log_key encryption; do profile_without $ingredient "the test sets it up by doctor's advice"; done
 test_begin
+node_options log.encrypt=no
 must with_plugin
 must cp /usr/lib/mysql/plugin/file_key_management.so "$LS_WORK/plugins/"
 (umask 077 && echo "1;$(openssl rand -hex 32)" >"$LS_WORK/doctor.keys")
@@ -34,6 +35,7 @@ must tls init --days 20 all=127.0.0.1
 files=$LS_WORK/ca/all
 for i in 1 2; do
     add_options $i "socket.ssl_key=$files/key.pem;socket.ssl_cert=$files/cert.pem;socket.ssl_ca=$files/ca.pem;socket.dynamic=yes"
+    remove_option $i log.encrypt
     add_options $i "log.key_file=$LS_WORK/doctor.keys;sst.transport=script"
 done
 must rolling_restart

@@ -234,6 +234,12 @@ static void check_to_lockstep(struct report *r, const struct ls_ctl_node *first)
             "admits the patches that work",
             version);
     }
+    if (ls_doctor_can_encrypt_tables(n)) {
+        add(r, WARNING,
+            "This server can encrypt tables, so it starts with Lockstep only if "
+            "wsrep_provider_options has log.key_file or log.encrypt=no. Add one while it is "
+            "stopped, before `migrate switch`");
+    }
     if (json_array_size(replicas) > 0) {
         add(r, NOTE, "An asynchronous replica always runs with innodb_flush_log_at_trx_commit=1");
     }
