@@ -2,6 +2,7 @@
 #include "plugin/ctl/cluster/admin_login.h"
 
 #include "plugin/ctl/cli/option_file.h"
+#include "plugin/ctl/cluster/tls_places.h"
 #include "plugin/ctl/os/secret.h"
 #include "wsrep/base/text.h"
 #include "wsrep/os/cipher.h"
@@ -17,6 +18,7 @@
 #define VIEW "lockstep_admin_login"
 #define MARK "/* password:"
 #define VERIFY_MARK " verify "
+#define CA_MARK "by-ca "
 #define FILE_HEADING "# The cluster's admin login, from 'lockstepctl admin-login'.\n"
 #define MAX_VIEW_BYTES 65536
 #define RANDOM_BYTES 24
@@ -55,6 +57,8 @@ enum ls_rc ls_ctl_admin_read_datadir(const char *datadir, struct ls_ctl_admin *o
     if (length > 0 && length < sizeof(out->password) && at[length] == ' ') {
         snprintf(out->password, sizeof(out->password), "%.*s", (int)length, at);
         out->verify = strncmp(at + length, VERIFY_MARK, strlen(VERIFY_MARK)) == 0;
+        at += length + (out->verify ? strlen(VERIFY_MARK) : 1);
+        out->verify_by_ca = strncmp(at, CA_MARK, strlen(CA_MARK)) == 0;
     } else if (rc == LS_OK) { /* a view that was restored from a dump */
         rc = ls_error_set(err, LS_E_NOTFOUND, "%.300s has no password", path);
     }
@@ -66,21 +70,34 @@ static enum ls_rc failed(const struct ls_ctl_node *n, struct ls_error *err)
     return ls_error_set(err, LS_E_IO, "cannot create the admin login: %.400s", n->error);
 }
 
+bool ls_ctl_admin_has_node_certificate(const struct ls_ctl_node *n)
+{
+    return strcmp(ls_ctl_variable(n, "have_ssl"), "YES") == 0 &&
+           strcmp(ls_ctl_variable(n, "ssl_cert"), LS_SETUP_SQL_CERT) == 0;
+}
+
+/* Only the local server can end the demand: what another one shows may be forged. */
+static bool may_demand_ca(const struct ls_ctl_node *n, bool is_known_of_others)
+{
+    return ls_ctl_admin_has_node_certificate(n) &&
+           (is_known_of_others || ls_ctl_status_is(n, "lockstep_expected_size", "1"));
+}
+
 /* A certificate of the user's may name other addresses than those that the nodes announce. */
 static bool proves_certificate(const struct ls_ctl_node *n)
 {
     return mysql_get_server_version(n->mysql) >= FIRST_VERSION_WITH_PROOF &&
            strcmp(ls_ctl_variable(n, "have_ssl"), "YES") == 0 &&
-           ls_ctl_variable(n, "ssl_cert")[0] == '\0';
+           (ls_ctl_variable(n, "ssl_cert")[0] == '\0' || ls_ctl_admin_has_node_certificate(n));
 }
 
 static bool write_view(struct ls_ctl_node *n, bool replace, const struct ls_ctl_admin *admin)
 {
     return ls_ctl_exec(n,
                        "CREATE %s SQL SECURITY INVOKER VIEW %s mysql." VIEW " AS SELECT " MARK
-                       "%s%s*/ '" LS_CTL_ADMIN_USER "' AS user",
+                       "%s%s%s*/ '" LS_CTL_ADMIN_USER "' AS user",
                        replace ? "OR REPLACE" : "", replace ? "" : "IF NOT EXISTS", admin->password,
-                       admin->verify ? VERIFY_MARK : " ");
+                       admin->verify ? VERIFY_MARK : " ", admin->verify_by_ca ? CA_MARK : "");
 }
 
 /* The same command on another node may come first. Its statement can then abort this one, which is
@@ -166,12 +183,15 @@ enum ls_rc ls_ctl_admin_create(struct ls_ctl_node *n, const struct ls_ctl_admin_
                           "stored. 'lockstepctl admin-login --rotate' gives it a new one");
     } else if (rc == LS_OK || rc == LS_E_NOTFOUND) {
         bool stored = rc == LS_OK, verify = proves_certificate(n);
+        const bool by_ca =
+            may_demand_ca(n, (stored && out->verify_by_ca) || request->all_have_node_certificates);
 
         if (!stored || request->rotate) {
             choose_password(out);
         }
-        if (!stored || request->rotate || out->verify != verify) {
+        if (!stored || request->rotate || out->verify != verify || out->verify_by_ca != by_ca) {
             out->verify = verify;
+            out->verify_by_ca = by_ca;
             rc = store(n, stored || request->rotate, out, err);
         }
         if (rc == LS_E_NOTFOUND) { /* the view was there, without a password */
@@ -195,6 +215,7 @@ enum ls_rc ls_ctl_admin_rotate(struct ls_ctl_node *n, struct ls_ctl_admin *out)
                     LS_CTL_ADMIN_USER);
     size_t count = json_array_size(hosts);
 
+    out->verify_by_ca = ls_ctl_admin_find(out) && out->verify_by_ca;
     choose_password(out);
     out->verify = proves_certificate(n);
     bool ok = count > 0 &&
@@ -225,9 +246,10 @@ enum ls_rc ls_ctl_admin_check_file(const char *path, struct ls_error *err)
 enum ls_rc ls_ctl_admin_write_file(const char *path, const struct ls_ctl_admin *admin,
                                    struct ls_error *err)
 {
-    LS_AUTO char *text =
-        ls_ctl_format(FILE_HEADING "[lockstepctl]\nuser = " LS_CTL_ADMIN_USER "\npassword = %s\n%s",
-                      admin->password, admin->verify ? "verify-by-password\n" : "");
+    LS_AUTO char *text = ls_ctl_format(FILE_HEADING "[lockstepctl]\nuser = " LS_CTL_ADMIN_USER
+                                                    "\npassword = %s\n%s%s",
+                                       admin->password, admin->verify ? "verify-by-password\n" : "",
+                                       admin->verify_by_ca ? "verify-by-ca\n" : "");
 
     return ls_secret_replace(path, text, err);
 }
@@ -240,6 +262,7 @@ static void take_setting(const struct ls_ctl_setting *s, void *ctx)
         ls_text_copy(admin->password, sizeof(admin->password), s->value);
     }
     admin->verify |= strcmp(s->name, "verify-by-password") == 0;
+    admin->verify_by_ca |= strcmp(s->name, "verify-by-ca") == 0;
 }
 
 bool ls_ctl_admin_read_file(struct ls_ctl_admin *out)

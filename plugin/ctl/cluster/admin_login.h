@@ -20,12 +20,18 @@ struct ls_ctl_admin {
     char password[80];
     /* The servers prove their certificates with this password, as MariaDB does from 11.4 on. */
     bool verify;
+    /* Every server has its node's certificate, so the cluster's CA file verifies it. */
+    bool verify_by_ca;
 };
 
 struct ls_ctl_admin_request {
     bool rotate;             /* choose a new password */
     struct ls_ctl_list from; /* host patterns of the account. None: those that it has, or '%' */
+    bool all_have_node_certificates; /* the caller has asked every server */
 };
+
+/* Whether this server shows its clients the certificate of its node. */
+bool ls_ctl_admin_has_node_certificate(const struct ls_ctl_node *n);
 
 /* Creates the login for the whole cluster, or completes and returns the one that is there, so it
  * can be repeated. n is connected by its socket, with all privileges. request may be NULL.

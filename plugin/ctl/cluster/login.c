@@ -7,6 +7,7 @@
 #include "plugin/ctl/cli/server_paths.h"
 #include "plugin/ctl/cluster/admin_login.h"
 #include "plugin/ctl/cluster/login_tls.h"
+#include "plugin/ctl/os/cluster_login.h"
 #include "plugin/ctl/os/terminal.h"
 #include "wsrep/base/alloc.h"
 #include "wsrep/base/text.h"
@@ -27,6 +28,7 @@
 
 #define INTERRUPT_CHECK_US 100000
 #define MAX_ACCOUNTS 3
+#define NOT_OF_CLUSTER CR_AUTH_PLUGIN_ERR /* the server lacks a certificate of this cluster */
 
 #define L ls_ctl_login
 
@@ -159,9 +161,11 @@ static size_t list_accounts(bool by_socket, struct ls_ctl_admin *admin,
                                 : configured && starts_over_tcp());
     size_t count = 0;
 
+    own.by_cluster_ca = has_admin && admin->verify_by_ca && !starts_over_tcp();
     /* In our image root has a password, and mysql has only the privileges for an SST. */
     if (has_admin && by_socket && !configured && ls_machine_is_container()) {
-        out[count++] = (struct ls_ctl_account){LS_CTL_ADMIN_USER, admin->password, admin};
+        out[count++] =
+            (struct ls_ctl_account){LS_CTL_ADMIN_USER, admin->password, admin, admin->verify_by_ca};
         out[count++] = own;
         return count;
     }
@@ -172,7 +176,8 @@ static size_t list_accounts(bool by_socket, struct ls_ctl_admin *admin,
         out[count++] = (struct ls_ctl_account){.password = ""}; /* the login name, by unix_socket */
     }
     if (has_admin) {
-        out[count++] = (struct ls_ctl_account){LS_CTL_ADMIN_USER, admin->password, admin};
+        out[count++] =
+            (struct ls_ctl_account){LS_CTL_ADMIN_USER, admin->password, admin, admin->verify_by_ca};
     }
     if (!own_first && !admin_only && configured) {
         out[count++] = own;
@@ -201,9 +206,17 @@ static unsigned connect_as(struct attempt *a, const struct ls_address *to,
     mysql_options(mysql, MYSQL_INIT_COMMAND, session);
     mysql_optionsv(mysql, MYSQL_OPT_CONNECT_ATTR_ADD, "program_name", "lockstepctl");
     ls_ctl_login_secure(mysql, to != NULL ? to->host : NULL, account, may_use_tls);
-    if (mysql_real_connect(mysql, to != NULL ? ls_ctl_login_host_name(to->host) : "localhost",
+    const bool is_connected =
+        mysql_real_connect(mysql, to != NULL ? ls_ctl_login_host_name(to->host) : "localhost",
                            account->user, account->password, NULL, to != NULL ? to->port : 0,
-                           to == NULL ? a->address : NULL, 0) != NULL) {
+                           to == NULL ? a->address : NULL, 0) != NULL;
+    struct ls_error refusal;
+    if (ls_cluster_login_end(mysql, is_connected, &refusal) != LS_OK) {
+        ls_text_copy(error, MYSQL_ERRMSG_SIZE, refusal.text);
+        mysql_close(mysql);
+        return NOT_OF_CLUSTER;
+    }
+    if (is_connected) {
         if (to != NULL) {
             ls_listen_keep_alive((int)mysql_get_socket(mysql));
         }
@@ -306,6 +319,10 @@ static const char *advise(const struct ls_ctl_node *n)
     if (n->error_number == CR_PLUGIN_NOT_ALLOWED) {
         return ". The server asks for the password itself, and is not verified. Give --ssl-ca and "
                "--ssl-verify-server-cert, or accept the risk with --enable-cleartext-plugin";
+    }
+    if (n->error_number == NOT_OF_CLUSTER) {
+        return ". If that server is a node, run 'lockstepctl tls renew' here. If it has its own "
+               "TLS settings now, run 'lockstepctl admin-login' there";
     }
     if (n->error_number == CR_SSL_CONNECTION_ERROR) {
         return ls_ctl_login_verifies_by_default()

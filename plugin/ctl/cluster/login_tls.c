@@ -3,7 +3,10 @@
 #include "plugin/ctl/cluster/login_tls.h"
 
 #include "plugin/ctl/cli/login_options.h"
+#include "plugin/ctl/cluster/tls_places.h"
+#include "plugin/ctl/os/cluster_login.h"
 #include "wsrep/os/address.h"
+#include "wsrep/os/file.h"
 #include "wsrep/service/sql_login.h"
 
 #include <stdlib.h>
@@ -65,6 +68,21 @@ const char *ls_ctl_login_host_name(const char *host)
                                                                             : host;
 }
 
+/* Options that verify in another way count first, and so do those that forbid it. */
+const char *ls_ctl_login_cluster_ca(const struct ls_ctl_account *account)
+{
+    static const char node[] = LS_SETUP_NODE_TLS_DIR "/ca.pem",
+                      arbitrator[] = LS_SETUP_GARB_TLS_DIR "/ca.pem";
+    const bool has_own_way = (L.verify && (has_text(L.ssl_ca) || has_text(L.ssl_capath))) ||
+                             has_text(L.ssl_fp) || has_text(L.ssl_fplist);
+    const bool is_forbidden = !L.verify && (L.verify_given || (L.ssl_given && !L.ssl));
+
+    if (!account->by_cluster_ca || has_own_way || is_forbidden) {
+        return NULL;
+    }
+    return ls_file_exists(node) ? node : ls_file_exists(arbitrator) ? arbitrator : NULL;
+}
+
 /* A socket needs no verification. It gets TLS all the same, for an account with REQUIRE SSL. */
 void ls_ctl_login_secure(MYSQL *mysql, const char *host, const struct ls_ctl_account *account,
                          bool may_use_tls)
@@ -91,6 +109,11 @@ void ls_ctl_login_secure(MYSQL *mysql, const char *host, const struct ls_ctl_acc
     mysql_options(mysql, MYSQL_OPT_SSL_ENFORCE, &use);
     mysql_options(mysql, MYSQL_OPT_SSL_VERIFY_SERVER_CERT, &verify);
     set_text(mysql, MYSQL_PLUGIN_DIR, L.plugin_dir);
+    if (host != NULL && ls_ctl_login_cluster_ca(account) != NULL) {
+        ls_cluster_login_begin(mysql, ls_ctl_login_cluster_ca(account),
+                               account->admin != NULL ? LS_SQL_SAFE_PLUGINS : NULL);
+        return;
+    }
     if (account->admin != NULL) {
         mysql_options(mysql, MARIADB_OPT_RESTRICTED_AUTH, LS_SQL_SAFE_PLUGINS);
         return;

@@ -71,6 +71,22 @@ static enum ls_ctl_exit try_nodes(void)
     return failed == 0 ? LS_CTL_OK : LS_CTL_PROBLEM;
 }
 
+/* A missing node may have another certificate. */
+static bool all_have_node_certificates(void)
+{
+    LS_AUTO_BY(ls_ctl_cluster_close) struct ls_ctl_cluster c = {0};
+
+    if (!ls_ctl_cluster_open(&c)) {
+        return false;
+    }
+    json_auto_t *absent = ls_ctl_absent(&c, false);
+    bool all = json_array_size(absent) == 0;
+    LS_EACH_NODE (n, &c) {
+        all = all && n->mysql != NULL && ls_ctl_admin_has_node_certificate(n);
+    }
+    return all;
+}
+
 static enum ls_ctl_exit create(struct ls_ctl_node *n)
 {
     struct ls_ctl_admin admin, filed;
@@ -99,6 +115,11 @@ static enum ls_ctl_exit create(struct ls_ctl_node *n)
         file = LS_CTL_ADMIN_FILE;
     }
     rc = ls_ctl_admin_create(n, &request, &admin, &err);
+    if (rc == LS_OK && !admin.verify_by_ca && ls_ctl_admin_has_node_certificate(n) &&
+        all_have_node_certificates()) {
+        rc = ls_ctl_admin_create(
+            n, &(struct ls_ctl_admin_request){.all_have_node_certificates = true}, &admin, &err);
+    }
     if (rc == LS_OK && file != NULL) {
         rc = ls_ctl_admin_write_file(file, &admin, &err);
     }

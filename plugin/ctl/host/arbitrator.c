@@ -5,6 +5,7 @@
 #include "gcomm/log/log.h"
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/cluster/wait.h"
+#include "plugin/ctl/host/node_secrecy.h"
 #include "plugin/ctl/host/service.h"
 #include "plugin/ctl/host/tls_files.h"
 #include "plugin/ctl/os/admin.h"
@@ -19,6 +20,7 @@
 #define DROP_IN_DIR "/etc/systemd/system/garb.service.d"
 #define DROP_IN DROP_IN_DIR "/lockstep-tls.conf"
 #define KEY_COPY "/run/lockstep-garb/key.pem"
+#define LOG_KEYS_COPY "/run/lockstep-garb/log.keys"
 #define COPY_KEY                                                                                   \
     "install -m 400 " LS_SETUP_GARB_TLS_DIR "/key.pem " KEY_COPY                                   \
     " && chown -h --reference=/run/lockstep-garb " KEY_COPY
@@ -32,6 +34,9 @@ static const char drop_in[] =
     "[Service]\nRuntimeDirectory=lockstep-garb\nRuntimeDirectoryMode=0700\n"
     "ExecStartPre=+/usr/bin/install -m 400 " LS_SETUP_GARB_TLS_DIR "/key.pem " KEY_COPY "\n"
     "ExecStartPre=+/bin/chown -h --reference=/run/lockstep-garb " KEY_COPY "\n";
+static const char drop_in_for_log[] =
+    "ExecStartPre=+/usr/bin/install -m 400 " LS_SETUP_GARB_LOG_KEYS " " LOG_KEYS_COPY "\n"
+    "ExecStartPre=+/bin/chown -h --reference=/run/lockstep-garb " LOG_KEYS_COPY "\n";
 
 bool ls_setup_is_arbitrator(void)
 {
@@ -180,13 +185,26 @@ bool ls_setup_has_arbitrator(void)
     return set;
 }
 
+static bool encrypts_log(const char *settings)
+{
+    return strstr(settings, LS_SETUP_GARB_LOG_OPTION) != NULL;
+}
+
+static char *drop_in_for(const char *settings)
+{
+    return ls_ctl_format("%s%s", drop_in, encrypts_log(settings) ? drop_in_for_log : "");
+}
+
 enum ls_rc ls_local_arbitrator_write(const char *settings, struct ls_error *err)
 {
-    enum ls_rc rc = LS_OK;
+    LS_AUTO char *unit = drop_in_for(settings);
+    enum ls_rc rc = encrypts_log(settings)
+                        ? ls_setup_secrecy_make_log_key(LS_SETUP_GARB_LOG_KEYS, NULL, err)
+                        : LS_OK;
 
-    if (ls_file_exists("/etc/systemd/system")) {
+    if (rc == LS_OK && ls_file_exists("/etc/systemd/system")) {
         rc = ls_host_make_dir(DROP_IN_DIR, 0755, NULL, err);
-        rc = rc != LS_OK ? rc : ls_host_put_file(DROP_IN, 0644, NULL, drop_in, err);
+        rc = rc != LS_OK ? rc : ls_host_put_file(DROP_IN, 0644, NULL, unit, err);
     }
     return rc != LS_OK ? rc : ls_host_put_file(LS_SETUP_GARB_FILE, 0644, NULL, settings, err);
 }
@@ -194,8 +212,10 @@ enum ls_rc ls_local_arbitrator_write(const char *settings, struct ls_error *err)
 void ls_local_arbitrator_show_files(const char *settings)
 {
     if (ls_file_exists("/etc/systemd/system")) {
+        LS_AUTO char *unit = drop_in_for(settings);
+
         ls_ctl_say(LS_CTL_PLAIN, "  - Write " DROP_IN);
-        ls_setup_show_file(drop_in);
+        ls_setup_show_file(unit);
     }
     ls_ctl_say(LS_CTL_PLAIN, "  - Write " LS_SETUP_GARB_FILE);
     ls_setup_show_file(settings);

@@ -11,6 +11,9 @@
 #define LS_SETUP_GARB_MARK "# Written by lockstepctl join."
 #define LS_SETUP_GARB_HEADING LS_SETUP_GARB_MARK " Keep this line. See garb-systemd(8).\n"
 /* The end of GALERA_OPTIONS. */
+#define LS_SETUP_GARB_LOG_KEYS LS_SETUP_GARB_TLS_DIR "/log.keys"
+#define LS_SETUP_GARB_LOG_OPTION                                                                   \
+    "log.key_file=${RUNTIME_DIRECTORY:-" LS_SETUP_GARB_TLS_DIR "}/log.keys;"
 #define LS_SETUP_GARB_TLS_OPTIONS                                                                  \
     "socket.ssl_key=${RUNTIME_DIRECTORY:-" LS_SETUP_GARB_TLS_DIR "}/key.pem;"                      \
     "socket.ssl_cert=" LS_SETUP_GARB_TLS_DIR "/cert.pem;"                                          \

@@ -3,6 +3,7 @@
 #include "plugin/ctl/host/former_cluster.h"
 
 #include "plugin/ctl/cli/output.h"
+#include "plugin/ctl/cluster/tls_places.h"
 #include "plugin/ctl/host/node_files.h"
 #include "plugin/ctl/host/node_options.h"
 #include "plugin/ctl/host/option_edits.h"
@@ -68,7 +69,8 @@ static void sort_setting(const struct ls_ctl_setting *s, void *ctx)
             ls_option_edits_set(&p->edits, s, NULL);
         }
     } else if (is_own && strncmp(s->name, "lockstep-", strlen("lockstep-")) != 0 &&
-               (s->value == NULL || strcmp(s->value, "lockstep_status") != 0)) {
+               (s->value == NULL || (strcmp(s->value, "lockstep_status") != 0 &&
+                                     strstr(s->value, LS_SETUP_SQL_TLS_DIR) == NULL))) {
         ls_ctl_buf_add(&p->kept, "loose-%s%s", s->name, s->value != NULL ? " = " : "");
         if (s->value != NULL) {
             ls_option_add_value(&p->kept, s->value);

@@ -45,7 +45,7 @@ enum ls_ctl_exit ls_setup_local_open(struct ls_setup_local *l)
                            "and 'join' have not made, use 'lockstepctl tls issue --renew'",
                            l->dir);
     }
-    if (take_lock(&l->lock, &err) != LS_OK) {
+    if (take_lock(&l->lock, &err) != LS_OK || ls_setup_tls_link_sql(l->dir, &err) != LS_OK) {
         return ls_setup_failed(&err);
     }
     if (!arbitrates) {

@@ -5,6 +5,7 @@
 #include "plugin/ctl/cli/option_file.h"
 #include "plugin/ctl/cluster/members.h"
 #include "plugin/ctl/host/address_options.h"
+#include "plugin/ctl/host/node_secrecy.h"
 #include "plugin/ctl/host/option_edits.h"
 #include "plugin/ctl/host/tls_identity.h"
 #include "plugin/ctl/host/unpatched_settings.h"
@@ -253,15 +254,16 @@ char *ls_setup_settings_text(const struct ls_setup_member *m, const char *peers,
     struct ls_ctl_buf b = {0};
 
     ls_setup_settings_add_heading(&b);
-    if (strcmp(ls_setup_sst_method(m), "rsync") == 0) {
-        ls_ctl_buf_add(&b, LS_SETUP_SCRIPT_GROUP LINE "\n", "ssl-mode", "DISABLED");
-    }
+    ls_ctl_buf_add(&b, LS_SETUP_SCRIPT_GROUP LINE LINE "\n", "ssl-mode", "DISABLED", "sockopt",
+                   LS_SETUP_SOCKOPT);
     ls_ctl_buf_add(&b, "[mysqld]\n");
     if (bootstraps) {
         ls_ctl_buf_add(&b, "wsrep_new_cluster # until 'lockstepctl init' has finished\n");
     }
-    ls_setup_settings_add_cluster(&b, m, url, ls_setup_options.provider, "");
+    ls_setup_settings_add_cluster(&b, m, url, ls_setup_options.provider,
+                                  ls_setup_secrecy_log_option());
     ls_setup_settings_add_sst(&b, m);
+    ls_setup_secrecy_add_receiver(&b);
     ls_ctl_buf_add(&b, "\n" LINE LINE LINE LINE, "binlog_format", "ROW", "default_storage_engine",
                    "InnoDB", "innodb_autoinc_lock_mode", "2", "wsrep_ignore_apply_errors", "3");
     if (!ls_unpatched_add_settings(&b)) {
@@ -276,6 +278,7 @@ char *ls_setup_settings_text(const struct ls_setup_member *m, const char *peers,
     if (appliers == NULL) {
         ls_ctl_buf_add(&b, "\n# Appliers.\n" LINE, "wsrep_slave_threads", "4");
     }
+    ls_setup_secrecy_add_certificate(&b);
     ls_setup_settings_add_access(&b, m, true);
     return b.text;
 }

@@ -2,6 +2,7 @@
  * is left behind when another is removed. */
 #include "plugin/ctl/host/provider_edits.h"
 #include "plugin/ctl/cli/server_paths.h"
+#include "plugin/ctl/host/node_secrecy.h"
 
 #include "gcomm/options/option_table.h"
 #include "wsrep/os/file.h"
@@ -162,6 +163,9 @@ static void check_setting(const struct ls_ctl_setting *s, void *ctx)
 {
     struct search *search = ctx;
 
+    if (search->target == LS_CTL_GALERA && ls_setup_secrecy_binds_sst(s)) {
+        ls_option_edits_set(search->edits, s, NULL); /* Galera's donor connects to the script */
+    }
     if (!ls_ctl_is_server_group(s->group)) {
         return;
     }

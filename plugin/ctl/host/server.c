@@ -4,6 +4,7 @@
 #include "plugin/ctl/cli/option_file.h"
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/host/node_files.h"
+#include "plugin/ctl/host/node_secrecy.h"
 #include "plugin/ctl/host/option_place.h"
 #include "plugin/ctl/host/page_token.h"
 #include "plugin/ctl/host/service.h"
@@ -143,6 +144,9 @@ enum ls_rc ls_local_server_configure(const struct ls_setup_ca *ca, const struct 
 
     if (rc == LS_OK) {
         rc = ls_setup_tls_create(ca, LS_SETUP_NODE_TLS_DIR, user, m->name, m->address.host, err);
+    }
+    if (rc == LS_OK && strstr(settings, LS_SETUP_LOG_KEYS) != NULL) {
+        rc = ls_setup_secrecy_make_log_key(LS_SETUP_LOG_KEYS, user, err);
     }
     rc = rc != LS_OK ? rc : ls_local_server_stop(err);
     rc = rc != LS_OK || stopped == NULL ? rc : stopped(err);

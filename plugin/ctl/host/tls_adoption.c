@@ -142,6 +142,7 @@ enum ls_rc ls_adopt_tls_write(const struct ls_adopt_tls *t, const struct ls_setu
         rc = ls_host_make_dir(dir, 0755, NULL, err);
         rc = rc != LS_OK ? rc : ls_setup_put(dir, LS_TLS_KEY, 0400, owner, t->key, err);
         rc = rc != LS_OK ? rc : ls_setup_put(dir, LS_TLS_CERT, 0644, NULL, t->cert, err);
+        rc = rc != LS_OK ? rc : ls_setup_tls_link_sql(dir, err);
         return rc != LS_OK ? rc : ls_setup_put(dir, LS_TLS_CA, 0644, NULL, t->ca, err);
     }
     rc = ls_setup_ca_read(&ca, err);

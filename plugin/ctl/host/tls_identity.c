@@ -14,6 +14,7 @@
 #define CA_DAYS 3650
 #define CHAIN_MAX_BYTES 56000  /* about 85 CAs; OpenSSL follows 100 */
 #define FORMER_MAX_BYTES 20000 /* of a chain that a new CA keeps whole */
+#define FORMER "former"        /* the directory with the copies of a key that is being replaced */
 #define CERTIFICATE_START "-----BEGIN CERTIFICATE-----"
 
 static enum ls_rc read_if_there(const char *name, char **text, struct ls_error *err)
@@ -389,6 +390,44 @@ static enum ls_rc put_ca_file(const struct ls_setup_ca *ca, const char *dir, con
     return ls_setup_put(dir, LS_TLS_CA, 0644, NULL, text.text, err);
 }
 
+static bool is_of_server(const char *dir)
+{
+    return strcmp(dir, LS_SETUP_NODE_TLS_DIR) == 0;
+}
+
+enum ls_rc ls_setup_tls_link_sql(const char *dir, struct ls_error *err)
+{
+    return is_of_server(dir) && !ls_file_exists(LS_SETUP_SQL_TLS_DIR)
+               ? ls_host_put_link(LS_SETUP_SQL_TLS_DIR, ".", err)
+               : LS_OK;
+}
+
+/* After an interruption the link leads to the copies already, and the originals may differ. */
+static enum ls_rc link_sql_to_copies(const char *owner, const char *key, const char *cert,
+                                     struct ls_error *err)
+{
+    const char *copies = LS_SETUP_NODE_TLS_DIR "/" FORMER;
+
+    if (ls_file_is_same(LS_SETUP_SQL_TLS_DIR, copies)) {
+        return LS_OK;
+    }
+    LS_TRY(ls_host_make_dir(copies, 0755, NULL, err));
+    LS_TRY(ls_setup_put(copies, LS_TLS_KEY, 0400, owner, key, err));
+    LS_TRY(ls_setup_put(copies, LS_TLS_CERT, 0644, NULL, cert, err));
+    return ls_host_put_link(LS_SETUP_SQL_TLS_DIR, FORMER, err);
+}
+
+static enum ls_rc link_sql_to_originals(const char *dir, struct ls_error *err)
+{
+    if (!is_of_server(dir)) {
+        return LS_OK;
+    }
+    LS_TRY(ls_host_put_link(LS_SETUP_SQL_TLS_DIR, ".", err));
+    (void)ls_file_unlink(LS_SETUP_NODE_TLS_DIR "/" FORMER "/" LS_TLS_KEY, NULL);
+    (void)ls_file_unlink(LS_SETUP_NODE_TLS_DIR "/" FORMER "/" LS_TLS_CERT, NULL);
+    return LS_OK;
+}
+
 enum ls_rc ls_setup_tls_create(const struct ls_setup_ca *ca, const char *dir, const char *owner,
                                const char *name, const char *host, struct ls_error *err)
 {
@@ -402,6 +441,7 @@ enum ls_rc ls_setup_tls_create(const struct ls_setup_ca *ca, const char *dir, co
     LS_TRY(ls_host_make_dir(dir, 0755, NULL, err));
     LS_TRY(ls_setup_put(dir, LS_TLS_KEY, 0400, owner, key, err));
     LS_TRY(put_ca_file(ca, dir, root, err));
+    LS_TRY(link_sql_to_originals(dir, err));
     return ls_setup_put(dir, LS_TLS_CERT, 0644, NULL, cert, err);
 }
 
@@ -428,11 +468,15 @@ enum ls_rc ls_setup_tls_replace(const struct ls_setup_ca *ca, const char *dir, c
 
     rc = rc != LS_OK ? rc : ls_x509_new_key(&key, err);
     rc = rc != LS_OK ? rc : ls_setup_ca_issue(ca, key, name, info.hosts, &cert, err);
+    if (rc == LS_OK && is_of_server(dir)) {
+        rc = link_sql_to_copies(owner, old_key, old, err);
+    }
     if (rc == LS_OK) {
         LS_AUTO char *both = ls_ctl_format("%s\n%s", old_key, key);
 
         rc = ls_setup_put(dir, LS_TLS_KEY, 0400, owner, both, err);
     }
     rc = rc != LS_OK ? rc : ls_setup_put(dir, LS_TLS_CERT, 0644, NULL, cert, err);
-    return rc != LS_OK ? rc : ls_setup_put(dir, LS_TLS_KEY, 0400, owner, key, err);
+    rc = rc != LS_OK ? rc : ls_setup_put(dir, LS_TLS_KEY, 0400, owner, key, err);
+    return rc != LS_OK ? rc : link_sql_to_originals(dir, err);
 }

@@ -11,15 +11,12 @@
 #define LS_CTL_HOST_TLS_IDENTITY_H
 
 #include "plugin/ctl/cli/text.h"
+#include "plugin/ctl/cluster/tls_places.h"
 #include "plugin/ctl/os/x509.h"
 
-#define LS_SETUP_DIR "/etc/lockstep"
 /* ca-key.pem, and ca.pem with that CA and its issuers up to the root. For root alone. */
 #define LS_SETUP_CA_DIR LS_SETUP_DIR "/ca"
 #define LS_SETUP_NEXT_CA "next-ca.pem" /* there: key and chain of an unfinished replacement */
-/* key.pem, cert.pem, and the root as ca.pem. AppArmor lets the server read /etc/mysql only. */
-#define LS_SETUP_NODE_TLS_DIR "/etc/mysql/lockstep-tls"
-#define LS_SETUP_GARB_TLS_DIR LS_SETUP_DIR "/tls"
 
 #define LS_SETUP_CERT_DAYS 825
 
@@ -79,6 +76,9 @@ enum ls_rc ls_setup_tls_renew(const struct ls_setup_ca *ca, const char *dir,
 /* Replaces the key too. The files fit together at every moment. */
 enum ls_rc ls_setup_tls_replace(const struct ls_setup_ca *ca, const char *dir, const char *owner,
                                 struct ls_error *err);
+
+/* Makes LS_SETUP_SQL_TLS_DIR if dir is a server's and lacks it. */
+enum ls_rc ls_setup_tls_link_sql(const char *dir, struct ls_error *err);
 
 /* The ca.pem in dir. Free *text in any case. */
 enum ls_rc ls_setup_ca_file_read(const char *dir, char **text, struct ls_key_lines *lines,

@@ -188,6 +188,19 @@ enum ls_rc ls_host_put_file(const char *path, unsigned mode, const char *owner, 
     return rc == LS_OK ? sync_parent(path, err) : rc;
 }
 
+enum ls_rc ls_host_put_link(const char *path, const char *target, struct ls_error *err)
+{
+    char fresh[PATH_MAX];
+
+    snprintf(fresh, sizeof(fresh), "%s.new", path);
+    (void)unlink(fresh);
+    if (symlink(target, fresh) != 0) {
+        return ls_error_errno(err, errno, "cannot create %s", fresh);
+    }
+    enum ls_rc rc = ls_file_rename(fresh, path, err);
+    return rc == LS_OK ? sync_parent(path, err) : rc;
+}
+
 /* ---- programs ---- */
 
 char *ls_host_find_program(const char *name)

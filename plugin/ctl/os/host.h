@@ -28,6 +28,8 @@ enum ls_rc ls_host_make_dir(const char *path, unsigned mode, const char *owner,
 /* Creates or replaces the file atomically and durably. It never has a wider mode than this one. */
 enum ls_rc ls_host_put_file(const char *path, unsigned mode, const char *owner, const char *text,
                             struct ls_error *err);
+/* The same for a symbolic link. */
+enum ls_rc ls_host_put_link(const char *path, const char *target, struct ls_error *err);
 
 /* The path of a program in PATH or /usr/sbin, for free(); NULL if there is none. */
 char *ls_host_find_program(const char *name);

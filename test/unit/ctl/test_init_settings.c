@@ -20,7 +20,8 @@ static const char *const set_elsewhere[] = {
     "wsrep_cluster_name", "wsrep_cluster_address", "wsrep_node_name", "wsrep_node_address",
     "wsrep_provider", "bind_address",
     /* TLS and the SST: the production profile, and SST=mariabackup. */
-    "wsrep_provider_options", "wsrep_sst_method", "wsrep_sst_auth",
+    "wsrep_provider_options", "wsrep_sst_method", "wsrep_sst_auth", "wsrep_sst_receive_address",
+    "sockopt", "ssl_key", "ssl_cert",
     /* with_plugin */
     "plugin_load_add", "loose_lockstep_health_port", "loose_lockstep_health_agent_port"};
 

@@ -5,8 +5,10 @@
 #include "plugin/ctl/cli/option_file.h"
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/host/node_options.h"
+#include "plugin/ctl/host/node_secrecy.h"
 #include "plugin/ctl/host/option_effect.h"
 #include "plugin/ctl/host/server.h"
+#include "plugin/ctl/host/tls_adoption.h"
 #include "plugin/ctl/host/tls_files.h"
 #include "plugin/ctl/os/host.h"
 #include "wsrep/base/alloc.h"
@@ -17,8 +19,9 @@
 
 /* Donor and joiner must agree on these, and an invited node has the defaults. */
 static const char *const script_defaults[][2] = {
-    {"ssl-mode", "DISABLED"},  {"encrypt", "0"},         {"compressor", ""}, {"decompressor", ""},
-    {"streamfmt", "mbstream"}, {"transferfmt", "socat"}, {"sockopt", ""}};
+    {"ssl-mode", "DISABLED"},     {"encrypt", "0"},          {"compressor", ""},
+    {"decompressor", ""},         {"streamfmt", "mbstream"}, {"transferfmt", "socat"},
+    {"sockopt", LS_SETUP_SOCKOPT}};
 #define SCRIPT_SETTINGS (sizeof(script_defaults) / sizeof(script_defaults[0]))
 
 bool ls_adopt_keeps_sst_method(const struct ls_ctl_node *n)
@@ -40,18 +43,17 @@ static void note_script_setting(const struct ls_ctl_setting *s, void *ctx)
     }
 }
 
-/* rsync's script turns its TLS on by itself wherever it finds a key. */
-static void add_script_group(struct ls_ctl_buf *b, const struct ls_setup_member *m)
+/* The first and the last are not the scripts' own defaults. */
+static void add_script_group(struct ls_ctl_buf *b)
 {
-    bool differs[SCRIPT_SETTINGS] = {0}, begun = false;
+    bool differs[SCRIPT_SETTINGS] = {0};
 
     (void)ls_ctl_option_files_read(note_script_setting, differs, NULL);
-    differs[0] = differs[0] || strcmp(ls_setup_sst_method(m), "mariabackup") != 0;
+    differs[0] = differs[SCRIPT_SETTINGS - 1] = true;
+    ls_ctl_buf_add(b, LS_SETUP_SCRIPT_GROUP);
     for (size_t i = 0; i < SCRIPT_SETTINGS; i++) {
         if (differs[i]) {
-            ls_ctl_buf_add(b, "%s", begun ? "" : LS_SETUP_SCRIPT_GROUP);
             ls_setup_settings_add(b, script_defaults[i][0], script_defaults[i][1]);
-            begun = true;
         }
     }
 }
@@ -84,12 +86,16 @@ static char *compose(const struct ls_ctl_node *n, const struct ls_setup_member *
     struct ls_ctl_buf b = {0};
 
     ls_setup_settings_add_heading(&b);
-    add_script_group(&b, m);
+    add_script_group(&b);
     ls_ctl_buf_add(&b, "\n[mysqld]\n");
     ls_setup_settings_add_cluster(&b, m, address, ls_ctl_variable(n, "wsrep_provider"),
                                   tls_options);
     if (!ls_adopt_keeps_sst_method(n)) {
         ls_setup_settings_add_sst(&b, m);
+    }
+    ls_setup_secrecy_add_receiver(&b);
+    if (strstr(tls_options, LS_ADOPT_PASSWORD) == NULL) { /* the server could not open the key */
+        ls_setup_secrecy_add_certificate(&b);
     }
     ls_setup_settings_add_access(&b, m, !n->has_plugin);
     return b.text;
@@ -171,10 +177,8 @@ void ls_adopt_file_show_plan(const struct ls_adopt_file *f, const struct ls_ctl_
                    "  - Replace the SST method %s, which TLS does not cover, with mariabackup",
                    ls_ctl_variable(n, "wsrep_sst_method"));
     }
-    if (strstr(f->text, "\n[sst]\n") != NULL) {
-        ls_ctl_say(LS_CTL_PLAIN,
-                   "  - Leave encryption and compression of an SST to the replication port");
-    }
+    ls_ctl_say(LS_CTL_PLAIN,
+               "  - Leave encryption and compression of an SST to the replication port");
     ls_local_server_show_exposure(f->text);
 }
 

@@ -13,6 +13,7 @@
 #include "plugin/ctl/host/join_requirements.h"
 #include "plugin/ctl/host/node_files.h"
 #include "plugin/ctl/host/node_options.h"
+#include "plugin/ctl/host/node_secrecy.h"
 #include "plugin/ctl/host/option_effect.h"
 #include "plugin/ctl/host/page_token.h"
 #include "plugin/ctl/host/proxy_advice.h"
@@ -130,6 +131,7 @@ static enum ls_ctl_exit finish(struct ls_ctl_node *n, const struct ls_setup_memb
     if (rc == LS_OK && ls_setup_upgrade_is_due(n)) {
         rc = ls_setup_upgrade_run(n, &err);
     }
+    rc = rc != LS_OK ? rc : ls_setup_secrecy_admit_server(n, &err);
     if (rc != LS_OK) {
         return ls_setup_failed(&err);
     }
