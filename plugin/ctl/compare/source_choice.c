@@ -61,6 +61,9 @@ static enum ls_repair_verdict check_table(const struct ls_repair_facts *f, size_
     if (by_vote && !f->is_replicated) {
         return LS_REPAIR_NOT_REPLICATED;
     }
+    if (by_vote && f->has_accounts) {
+        return LS_REPAIR_ACCOUNTS;
+    }
     if (!f->is_compared) {
         return LS_REPAIR_NOT_COMPARED;
     }
@@ -96,14 +99,16 @@ struct ls_repair_choice ls_repair_choose(const struct ls_repair_facts *family, s
             c.table = i;
         }
     }
-    /* A vote never changes its source, lets a replica win, or deletes much of a table. */
+    /* A vote never changes its source, lets a replica win, deletes much of a table, or changes an
+     * account. */
     for (size_t i = 0; c.verdict == LS_REPAIR_GOES_AHEAD && i < count; i++) {
         const struct ls_repair_facts *f = &family[i];
 
         LS_ASSERT(f->is_asked && f->is_compared && f->is_writable && f->undecided == 0);
         LS_ASSERT(by_vote ? c.source < voters && ls_repair_is_right(f, c.source)
                           : c.source == from);
-        LS_ASSERT(!by_vote || ls_repair_heavy_loser(f, peers) == LS_REPAIR_NO_PEER);
+        LS_ASSERT(!by_vote ||
+                  (!f->has_accounts && ls_repair_heavy_loser(f, peers) == LS_REPAIR_NO_PEER));
     }
     return c;
 }

@@ -23,6 +23,7 @@ struct ls_repair_facts {
     bool is_asked;                         /* the command line covers it */
     bool needs_name;                       /* ... but that is not enough for this table */
     bool is_replicated;
+    bool has_accounts;
     bool is_compared; /* all of it, or it does not matter */
     bool is_writable;
     bool is_mixed; /* a repair has not finished, and its source would now be overruled */
@@ -33,6 +34,7 @@ enum ls_repair_verdict {
     LS_REPAIR_NOT_ASKED,
     LS_REPAIR_NOT_NAMED,
     LS_REPAIR_NOT_REPLICATED,
+    LS_REPAIR_ACCOUNTS, /* the outvoted node may be the one where root has revoked something */
     LS_REPAIR_NOT_COMPARED,
     LS_REPAIR_UNFINISHED,
     LS_REPAIR_NO_MAJORITY,

@@ -6,6 +6,7 @@ sums() { for table in "${@:2}"; do table_sum "$1" "$table"; done; }
 is_sound() { [ "$(sql 3 "CHECK TABLE $1 EXTENDED" | cut -f 4 | sort -u)" = OK ]; }
 
 NODE_CNF="default-time-zone=-03:30"
+other_engines keep
 test_begin
 must with_plugin
 must cluster_start 3
@@ -149,7 +150,8 @@ expect "both are sound" is_sound "k.zoned, k.zoned_bare"
 must sql 1 "DROP TABLE k.zoned_bare"
 
 must alone 2 "CREATE USER stray@localhost$IDENTIFIED"
-expect "an account that one node has is removed" repairs 0
+expect "an account that one node has is not put to the vote" repairs 4
+expect "it is removed with --from" repairs 0 --from node1
 expect "... also from its memory" refused 1141 2 "SHOW GRANTS FOR stray@localhost"
 expect "the cluster is healthy" eventually status_has "j['healthy']"
 

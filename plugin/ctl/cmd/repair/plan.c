@@ -325,7 +325,8 @@ static bool gather_facts(struct ls_repair *r, struct ls_repair_table *t)
     t->obstacle =
         ls_repair_form_read(&r->v, t->object, definition != NULL ? definition : "", &t->form);
     f->is_writable = t->obstacle == NULL;
-    f->is_replicated = t->form.is_transactional || ls_verify_has_accounts(t->db, t->name);
+    f->has_accounts = ls_verify_has_accounts(t->db, t->name);
+    f->is_replicated = t->form.is_transactional || f->has_accounts;
     f->is_asked = ls_repair_covers(r, t->object);
     f->needs_name = (!f->is_replicated || r->excludes_more) &&
                     !ls_verify_targets_name(&r->targets, t->db, t->name);

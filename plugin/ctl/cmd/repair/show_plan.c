@@ -144,6 +144,10 @@ static void add_refusal(struct ls_ctl_buf *b, const struct ls_repair *r,
         ls_ctl_buf_add(b, "there is no majority for ");
         add_rows(b, t, 0, LS_REPAIR_KEEP, (int64_t)t->facts.undecided);
         break;
+    case LS_REPAIR_ACCOUNTS:
+        ls_ctl_buf_add(b, "a majority could restore an account, a password or a privilege that was "
+                          "removed on one node");
+        break;
     case LS_REPAIR_NO_SOURCE:
         ls_ctl_buf_add(b, "each node is outvoted in some row, so there is no majority");
         break;
