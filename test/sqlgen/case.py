@@ -15,6 +15,7 @@ PASSWORD = "sqlgen-Secret.3"
 BRAKE = "brake"  # a table whose rows the slow node takes long to write
 FIRED = "fired"  # has a row for each run of an event
 OUTSIDE = "_outside"  # ends the names of tables of other engines than InnoDB
+COMPARED = "_compared"  # ends the names of such tables whose rows must be equal all the same
 COUNTER = "counter"  # the value of an effect that adds 1 to a row's column v
 PARENTS = "book_parents"  # the table whose ids a burst reads with LAST_INSERT_ID()
 UNLOGGED = "book_unlogged"  # one node writes it, with sql_log_bin=0
