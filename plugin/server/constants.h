@@ -44,6 +44,7 @@
 #define LS_COM_SLEEP 0
 #define LS_COM_QUIT 1
 #define LS_COM_QUERY 3
+#define LS_COM_DELAYED_INSERT 16
 #define LS_COM_CHANGE_USER 17
 #define LS_COM_STMT_PREPARE 22
 #define LS_COM_STMT_EXECUTE 23
@@ -98,6 +99,8 @@
 #define LS_MYSQL_ERRMSG_SIZE 512
 #define LS_LONG_TIMEOUT 31536000 /* a year, the most that lock_wait_timeout takes */
 #define LS_PROCESS_ACL (1ULL << 8)
+#define LS_SUPER_ACL (1ULL << 15)
+#define LS_WSREP_OSU_TOI 0
 #define LS_MYSQL_XID_GTRID_LEN 24   /* "MySQLXid", the server's id and the query's */
 #define LS_MYSQL_XID_OFFSET 16      /* of the last */
 #define LS_SESSION_COLLATIONS_MAX 8 /* in character_set_collations */
@@ -152,6 +155,7 @@ enum ls_pending_error {
 #define LS_HA_EXTRA_BEGIN_COPY 51
 /* All higher numbers end or abort a copy. In older releases, which lack it, this one does too. */
 #define LS_HA_EXTRA_BEGIN_ALTER_IGNORE_COPY 52
+#define LS_F_WRLCK 1
 #define LS_MY_ERRPTR 1 /* in place of a pointer, for a lack of memory */
 #define LS_SEQUENCE_READY_TO_USE 3
 #define LS_TMP_TABLE_KEY_EXTRA 8      /* bytes: the server's id and the session's */
@@ -183,6 +187,7 @@ enum ls_pending_error {
 #define LS_TO_UPDATE (-1)
 #define LS_TO_DELETE 1
 #define LS_TO_LOCK 12
+#define LS_TO_DELETE_ALL 22
 /* In a handlerton, from savepoint_set: */
 #define LS_TO_SAVEPOINT_RELEASE 3
 #define LS_CONTEXT_SLOTS 5 /* of an Event_creation_ctx, beginning with create_backup_ctx() */
@@ -215,6 +220,7 @@ enum ls_pending_error {
 #define LS_MDL_KEY_NAME_WITHIN 32 /* bytes */
 #define LS_HANDLERTON_WORDS_MIN 32
 #define LS_HANDLERTON_WORDS_MAX 256
+#define LS_VARIABLE_UPDATE_WITHIN 32 /* words of a sys_var */
 #define LS_HANDLER_SLOTS_WITHIN 180
 #define LS_HANDLER_FIELDS_WITHIN 1024  /* bytes */
 #define LS_HANDLER_SEQUENCE_WITHIN 512 /* words of a ha_sequence */
@@ -404,6 +410,7 @@ enum {
 #define LS_HA_ERR_AUTOINC_ERANGE 167
 #define LS_HA_ERR_INDEX_CORRUPT 180
 #define LS_HA_FTS_INVALID_DOCID 182
+#define LS_HA_ERR_WRONG_COMMAND 131
 #define LS_HA_ERR_ABORTED_BY_USER 188
 #define LS_HA_ERR_FK_DEPTH_EXCEEDED 193
 #define LS_HA_ERR_TABLESPACE_MISSING 194

@@ -47,7 +47,7 @@ static enum role role_of(const char *db, const char *table)
             return tables_of_mysql[i].role;
         }
     }
-    return table[0] == '\0' ? OF_ACCOUNTS : OF_USER;
+    return OF_USER;
 }
 
 bool ls_local_write_engine_keeps_rows(const char *engine)
@@ -72,14 +72,7 @@ bool ls_local_write_is_refused(const char *db, const char *table, bool by_dml)
     return role != OF_NODE && (role != OF_OBJECTS || by_dml);
 }
 
-bool ls_local_write_is_servers_table(const char *db, const char *table)
-{
-    const enum role role = role_of(db, table);
-
-    return role != OF_USER && role != OF_NODE;
-}
-
-static const char *advice_for(enum role role, enum ls_local_write_kind kind)
+static const char *advice_for(enum role role)
 {
     if (role == OF_USER) {
         return "Convert it with ALTER TABLE ... ENGINE=InnoDB. To allow rows that exist on one "
@@ -87,10 +80,6 @@ static const char *advice_for(enum role role, enum ls_local_write_kind kind)
     }
     if (role == OF_ZONES) {
         return "Load time zones with mariadb-tzinfo-to-sql, or " ON_EACH_NODE;
-    }
-    if (kind == LS_LOCAL_WRITE_EMPTYING) {
-        return "Make dumps with --ignore-database=mysql, and add --system=users for the accounts. "
-               "Or " ON_EACH_NODE;
     }
     if (role == OF_ACCOUNTS) {
         return "Change accounts with CREATE USER, ALTER USER, DROP USER, GRANT and REVOKE";
@@ -102,10 +91,9 @@ static const char *advice_for(enum role role, enum ls_local_write_kind kind)
 void ls_local_write_word(const char *db, const char *table, enum ls_local_write_kind kind,
                          char out[LS_LOCAL_WRITE_TEXT_SIZE])
 {
-    snprintf(out, LS_LOCAL_WRITE_TEXT_SIZE, "%s '%.100s%s%.100s' is not in InnoDB, so %s. %s",
-             table[0] != '\0' ? "Table" : "Database", db, table[0] != '\0' ? "." : "", table,
-             kind == LS_LOCAL_WRITE_ROWS
-                 ? "the other nodes would not get this write"
-                 : "it could not be filled again. The statement was refused",
-             advice_for(role_of(db, table), kind));
+    snprintf(out, LS_LOCAL_WRITE_TEXT_SIZE, "Table '%.100s.%.100s' is not in InnoDB, so %s. %s", db,
+             table,
+             kind == LS_LOCAL_WRITE_ROWS ? "the other nodes would not get this write"
+                                         : "it could not be filled again, and was not emptied",
+             advice_for(role_of(db, table)));
 }

@@ -15,17 +15,12 @@ bool ls_local_write_engine_keeps_rows(const char *engine);
  * INSERT, UPDATE or the like, and none that the server carries out in a table of its own. */
 bool ls_local_write_is_refused(const char *db, const char *table, bool by_dml);
 
-/* Whether the table is one that the server has installed and reads, so that a DROP TABLE or a dump
- * of it would leave all nodes without its rows. */
-bool ls_local_write_is_servers_table(const char *db, const char *table);
-
 enum ls_local_write_kind {
     LS_LOCAL_WRITE_ROWS,
     LS_LOCAL_WRITE_EMPTYING, /* TRUNCATE, or a DROP that a refill would follow */
 };
 
-/* Writes the client's error, which names the table and a way that works. An empty table name stands
- * for the whole schema mysql. */
+/* Writes the client's error, which names the table and a way that works. */
 void ls_local_write_word(const char *db, const char *table, enum ls_local_write_kind kind,
                          char out[LS_LOCAL_WRITE_TEXT_SIZE]);
 

@@ -63,6 +63,7 @@ prepare_ordinary() {
     cp -s /usr/lib/mysql/plugin/ha_blackhole.so "$LS_WORK/plugins" &&
         gcc -shared -fPIC -o "$LS_WORK/plugins/udf.so" udf.c || return 1
     printf '100\t1\n101\t2\n' >"$LS_WORK/rows"
+    other_engines keep
     NODE_CNF+="
 wsrep-mode=REPLICATE_MYISAM,REPLICATE_ARIA"
 }

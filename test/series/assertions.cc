@@ -163,6 +163,8 @@ INLINE void check_slots()
     IS(LS_TO_UPDATE, DISTANCE(update_first_row, update_row));
     IS(LS_TO_DELETE, DISTANCE(update_first_row, delete_row));
     IS(LS_TO_LOCK, DISTANCE(update_first_row, external_lock));
+    IS(LS_TO_DELETE_ALL, DISTANCE(update_first_row, delete_all_rows));
+    ABOVE(LS_VARIABLE_UPDATE_WITHIN, WORD(sys_var, on_update));
     ABOVE(LS_HANDLER_SLOTS_WITHIN, slot(&handler::update_first_row));
     IS(LS_TO_SAVEPOINT_RELEASE, WORD(handlerton, savepoint_release) - WORD(handlerton, savepoint_set));
     // Each class has its own first slot after those of its base.

@@ -36,21 +36,23 @@ class Faults:
             for sql in (*first, *self.conditions.statements(is_lockstep=name != "Galera")):
                 query(connection, sql)
 
-    def switch_transparent(self) -> None:
-        """Galera has no such switch, and shows no such status."""
-        wanted, deadline = "transparent" in self.conditions, time.monotonic() + self.oracle.timeout
-        sql = f"SET GLOBAL wsrep_provider_options = 'cluster.transparent={'yes' if wanted else 'no'}'"
+    def choose(self, name: str, value: str, shown: str) -> None:
+        """Sets an option of the cluster, and waits for its status. Galera has neither."""
+        deadline = time.monotonic() + self.oracle.timeout
+        sql = f"SET GLOBAL wsrep_provider_options = 'cluster.{name}={value}'"
         for node in self.cluster.nodes:
             with node.connect(self.oracle.timeout) as connection:
-                while query(connection, "SHOW GLOBAL STATUS LIKE 'lockstep_transparent'") == [
-                        ("lockstep_transparent", "OFF" if wanted else "ON")]:
+                while any(now != shown for _, now in query(connection, f"SHOW GLOBAL STATUS LIKE 'lockstep_{name}'")):
                     if time.monotonic() > deadline:
-                        raise CommandFailed("cluster.transparent", f"it does not change on {node.name}")
+                        raise CommandFailed(f"cluster.{name}", f"it does not change on {node.name}")
                     query(connection, sql)
                     sql = "DO SLEEP(0.02)"
 
     def begin(self) -> None:
-        self.switch_transparent()
+        is_transparent = "transparent" in self.conditions
+        engines = "keep" if "myisam" in self.conditions else "convert" if is_transparent else "refuse"
+        self.choose("transparent", *(("yes", "ON") if is_transparent else ("no", "OFF")))
+        self.choose("other_engines", engines, engines)
         if self.source:
             self.source.begin()
         for index, node in enumerate(self.cluster.nodes):

@@ -4,7 +4,7 @@ from collections import defaultdict
 
 import pymysql
 
-from .case import ACCOUNT_PREFIX, DATABASE, OTHER_DATABASE
+from .case import ACCOUNT_PREFIX, COMPARED, DATABASE, OTHER_DATABASE
 from .node import error_of, query
 
 PROGRAMS = f"""
@@ -57,7 +57,7 @@ class Snapshot:
             try:
                 text = query(connection, f"SHOW CREATE TABLE {quoted(name)}")[0][1]
                 self.definitions["table", name] = re.sub(r" AUTO_INCREMENT=\d+", "", text).splitlines()
-                if kind not in ("VIEW", "SEQUENCE") and "ENGINE=InnoDB" in text:
+                if kind not in ("VIEW", "SEQUENCE") and ("ENGINE=InnoDB" in text or name.endswith(COMPARED)):
                     self.read_rows(connection, name, columns[name], "WITH SYSTEM VERSIONING" in text)
                     self.read_unshown(connection, name, text)
             except pymysql.Error as exception:

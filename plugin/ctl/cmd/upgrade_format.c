@@ -1,14 +1,36 @@
 /* lockstepctl upgrade-format: raises the cluster format, the last step of an upgrade. */
 #include "gcomm/core/config.h"
+#include "gcomm/core/engine_policy.h"
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/cluster/cluster.h"
 #include "plugin/ctl/cluster/facts.h"
 #include "plugin/ctl/cluster/members.h"
+#include "plugin/ctl/cluster/privileges.h"
+#include "plugin/ctl/schema/other_engines.h"
 
 #include <inttypes.h>
 #include <stdio.h>
+#include <string.h>
 
 #define RAISE_US 10000000 /* the provider itself waits up to 5 s for the cluster */
+
+static bool fix_schema;
+static const char *other_engines;
+
+static const struct ls_ctl_option options[] = {
+    {"fix-schema", NULL, "First convert the tables of other storage engines to InnoDB.",
+     .flag = &fix_schema},
+    {"other-engines", "VALUE",
+     "First set `cluster.other_engines`. `keep` goes on taking writes to such tables, and the "
+     "other values leave them read-only.",
+     .text = &other_engines},
+    {0}};
+
+/* What is done before the raise, so that no application meets a refusal by surprise. */
+struct engines_plan {
+    json_t *tables;    /* to convert; may be NULL */
+    const char *value; /* to set; may be NULL */
+};
 
 static void print_members(const struct ls_ctl_node *n)
 {
@@ -68,6 +90,68 @@ static void warn_of_absent(struct ls_ctl_node *n, json_t *unchecked)
     }
 }
 
+static void print_tables(const json_t *tables)
+{
+    struct ls_ctl_table *t = ls_ctl_table_new("TABLE|ENGINE");
+
+    LS_EACH_JSON (table, tables) {
+        ls_ctl_cell(t, LS_CTL_PLAIN, "%s", ls_ctl_json_get(table, "name"));
+        ls_ctl_cell(t, LS_CTL_PLAIN, "%s", ls_ctl_json_get(table, "engine"));
+    }
+    ls_ctl_blank_line();
+    ls_ctl_table_print(t);
+    ls_ctl_blank_line();
+}
+
+static enum ls_ctl_exit plan_engines(struct ls_ctl_node *n, struct engines_plan *plan)
+{
+    enum ls_ctl_exit code = LS_CTL_OK;
+
+    plan->value = other_engines;
+    if (strstr(ls_ctl_status(n, "lockstep_format_enables"), LS_REFUSED_ENGINES_TEXT) == NULL &&
+        other_engines == NULL && !fix_schema) {
+        return LS_CTL_OK;
+    }
+    if (plan->value == NULL && ls_ctl_status_is(n, "lockstep_other_engines", "convert")) {
+        plan->value = "convert"; /* cluster.transparent implies it only below the new format */
+    }
+    if (plan->value != NULL) {
+        ls_ctl_say(LS_CTL_PLAIN, "cluster.other_engines will be %s.", plan->value);
+    } else {
+        ls_ctl_say(LS_CTL_PLAIN, "A new MyISAM, Aria or MEMORY table will be refused. If an "
+                                 "application creates such tables, give --other-engines=convert.");
+    }
+    if (other_engines == NULL && !ls_ctl_has_privilege(n, "SELECT", NULL) &&
+        !ls_ctl_has_privilege(n, "REFERENCES", NULL)) {
+        return ls_ctl_fail(LS_CTL_FAILED, "This account cannot see all tables. Use the admin "
+                                          "login, or give --other-engines");
+    }
+    json_auto_t *tables = ls_other_engines_find(n);
+    if (tables == NULL) {
+        return ls_ctl_fail(LS_CTL_FAILED, "Cannot list the tables of %s: %s", n->name, n->error);
+    }
+    if (json_array_size(tables) > 0) {
+        print_tables(tables);
+        if (fix_schema || (other_engines == NULL && ls_other_engines_ask(tables, &code))) {
+            plan->tables = json_incref(tables);
+        }
+    }
+    return code;
+}
+
+static enum ls_ctl_exit prepare_engines(struct ls_ctl_node *n, const json_t *tables,
+                                        const char *value)
+{
+    const enum ls_ctl_exit code = ls_other_engines_convert(n, tables, "The format was not raised");
+
+    if (code == LS_CTL_OK && value != NULL &&
+        !ls_ctl_request(n, LS_OTHER_ENGINES_OPTION, value, RAISE_US)) {
+        return ls_ctl_fail(LS_CTL_FAILED, "%s: cannot set %s: %s. The format was not raised",
+                           n->name, LS_OTHER_ENGINES_OPTION, n->error);
+    }
+    return code;
+}
+
 static enum ls_ctl_exit raise_to(struct ls_ctl_node *n, int64_t format, json_t *unchecked)
 {
     const char *obstacle = ls_ctl_status(n, "lockstep_format_obstacle");
@@ -92,9 +176,19 @@ static enum ls_ctl_exit raise_to(struct ls_ctl_node *n, int64_t format, json_t *
                    "lacks the patches. To keep it off, first run 'lockstepctl set "
                    "cluster.transparent=no'.");
     }
+    struct engines_plan plan = {0};
+    code = plan_engines(n, &plan);
+    json_auto_t *tables = plan.tables;
+    if (code != LS_CTL_OK) {
+        return code;
+    }
     ls_ctl_say(LS_CTL_WARN, "This cannot be undone: an older release can no longer join, also on "
                             "nodes that are stopped now.");
     if (!ls_ctl_confirm(&code, "Raise the cluster format to %" PRId64 "?", format)) {
+        return code;
+    }
+    code = prepare_engines(n, tables, plan.value);
+    if (code != LS_CTL_OK) {
         return code;
     }
     snprintf(value, sizeof(value), "%" PRId64, format);
@@ -113,6 +207,9 @@ static enum ls_ctl_exit raise_to(struct ls_ctl_node *n, int64_t format, json_t *
 
 static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
 {
+    if (ls_other_engines_check_option(other_engines) != LS_CTL_OK) {
+        return LS_CTL_USAGE;
+    }
     LS_AUTO_NODE struct ls_ctl_node *n = ls_ctl_open_first();
     enum ls_ctl_exit code = n != NULL ? check_node(n) : LS_CTL_FAILED;
     json_auto_t *unchecked = json_array();
@@ -144,7 +241,12 @@ const struct ls_ctl_command ls_ctl_upgrade_format_command = {
     .description =
         "Raises it to the newest that the node supports, and refuses if a member is too old or not "
         "connected. A missing node gets a warning. This cannot be undone. It needs the `SUPER` "
-        "privilege.",
+        "privilege.\n\n"
+        "From format 10 on, writes to tables outside InnoDB are refused. If there are such tables, "
+        "it lists them and asks whether to convert them. `--yes` does not answer that question: it "
+        "then exits with 4 unless you give one of the options. A cluster that converts new tables "
+        "goes on doing so.",
+    .options = options,
     .flags = LS_CTL_CONNECTS | LS_CTL_CHANGES,
     .run = run,
 };

@@ -40,8 +40,12 @@ const struct ls_ctl_option ls_setup_option_table[] = {
      .number = &O.health_port},
     {"fix-schema", NULL,
      "For `init`: first run the statements that its check of the schema offers. They convert "
-     "MyISAM and Aria tables to InnoDB, and give sequences `INCREMENT BY 0`.",
+     "the tables of other storage engines to InnoDB, and give sequences `INCREMENT BY 0`.",
      .flag = &O.fix_schema},
+    {"other-engines", "VALUE",
+     "For `init`: set `cluster.other_engines`. With tables outside InnoDB, `init` needs this, "
+     "`--fix-schema` or an answer on a terminal.",
+     .text = &O.other_engines},
     {"transparent", NULL,
      "For `init`: fail if `cluster.transparent` cannot be on, and turn it on also over restored "
      "data that had it off. A node that joins follows its cluster.",

@@ -13,6 +13,7 @@
 struct ls_setup_options {
     const char *name, *address, *provider, *start_command, *stop_command;
     int64_t health_port;
+    const char *other_engines; /* may be NULL */
     bool fix_schema, separate, transparent;
     const char *site;
     bool replica;

@@ -2,6 +2,7 @@
  * `verify` reports it. */
 #include "plugin/ctl/schema/checks.h"
 
+#include "gcomm/core/engine_policy.h"
 #include "plugin/ctl/cluster/privileges.h"
 #include "plugin/ctl/cluster/scheduled_events.h"
 
@@ -146,14 +147,24 @@ static void check_primary_keys(struct ls_doctor *d)
  * FEDERATED, may have been chosen for a purpose. */
 static void check_standalone_engines(struct ls_doctor *d)
 {
-    const char *effect = "Their rows will not be replicated.";
+    const char *effect =
+        "A cluster does not replicate their rows, and by default refuses writes to them.";
 
-    offer(report_tables(d, BASE_TABLES " AND ENGINE IN ('MyISAM', 'Aria')", LS_DOCTOR_ERROR,
-                        "Convert them:", "in MyISAM or Aria", effect),
+    offer(report_tables(d, BASE_TABLES " AND ENGINE IN ('MyISAM', 'Aria', 'MEMORY')",
+                        LS_DOCTOR_ERROR, "Convert them:", "in MyISAM, Aria or MEMORY", effect),
           "TABLE", "ENGINE=InnoDB");
-    report_tables(d, BASE_TABLES " AND ENGINE NOT IN ('InnoDB', 'MyISAM', 'Aria')", LS_DOCTOR_ERROR,
-                  "Run ALTER TABLE ... ENGINE=InnoDB, or use them on one node only.",
+    report_tables(d, BASE_TABLES " AND ENGINE NOT IN ('InnoDB', 'MyISAM', 'Aria', 'MEMORY')",
+                  LS_DOCTOR_ERROR,
+                  "Run ALTER TABLE ... ENGINE=InnoDB, or choose cluster.other_engines=keep and use "
+                  "them on one node only.",
                   "not in InnoDB", effect);
+}
+
+static bool refuses_writes(const struct ls_doctor *d, const struct ls_ctl_node *n)
+{
+    return n != NULL && d->target == LS_CTL_NO_PROVIDER &&
+           ls_ctl_status_number(n, "lockstep_format", 0) >= LS_FORMAT_REFUSED_ENGINES &&
+           !ls_ctl_status_is(n, "lockstep_other_engines", "keep");
 }
 
 static void check_storage_engines(struct ls_doctor *d)
@@ -174,8 +185,11 @@ static void check_storage_engines(struct ls_doctor *d)
     LS_AUTO char *query =
         ls_ctl_format(BASE_TABLES " AND ENGINE <> 'InnoDB' AND NOT %s", replicated);
 
-    report_tables(d, query, LS_DOCTOR_ERROR, fix, "not in InnoDB",
-                  "Their rows are not replicated, and are lost when their node receives an SST.");
+    report_tables(
+        d, query, LS_DOCTOR_ERROR, fix, "not in InnoDB",
+        refuses_writes(d, n)
+            ? "Their rows are not replicated, so writes to them are refused."
+            : "Their rows are not replicated, and are lost when their node receives an SST.");
     if (strstr(mode, "REPLICATE_") != NULL) {
         LS_AUTO char *by_mode = ls_ctl_format(BASE_TABLES " AND %s", replicated);
         report_tables(d, by_mode, LS_DOCTOR_WARNING, fix, "replicated by wsrep_mode",

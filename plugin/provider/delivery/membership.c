@@ -18,6 +18,7 @@
 #include "plugin/provider/recv/context.h"
 #include "plugin/provider/recv/stream_views.h"
 #include "plugin/provider/transfer/requests.h"
+#include "plugin/provider/transparent/engine_choice.h"
 #include "plugin/provider/transparent/locks.h"
 #include "plugin/provider/transparent/sequences.h"
 
@@ -38,6 +39,7 @@ static void take_config(struct ls_provider *p, const struct ls_config *c)
                 "join",
                 c->format);
     }
+    ls_engine_choice_deliver(c);
     ls_mutex_lock(&p->lock);
     p->cluster.config = *c;
     ls_replica_follow(p);
@@ -276,6 +278,7 @@ void ls_membership_connected(struct ls_provider *p, struct ls_stream_event *ev)
     join->base = ev->base;
     join->joined = ev->joined;
     join->config = *ev->config;
+    ls_engine_choice_deliver(ev->config);
     ls_mutex_lock(&p->lock);
     p->cluster.config = *ev->config;
     ls_replica_follow(p);

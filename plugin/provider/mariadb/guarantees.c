@@ -40,6 +40,8 @@ const struct ls_guarantee_row ls_guarantees[] = {
      LS_FOR_EQUAL_DDL},
     {LS_FOR_EVENTS, "transparent-events",
      "cluster.transparent is refused, or no shared event runs here", LS_FOR_EQUAL_DDL},
+    {LS_FOR_LOCAL_WRITES, "local-writes", "a write outside InnoDB may get OK and stay on this node",
+     LS_FOR_REPLACE | LS_FOR_SEARCH | LS_FOR_PURGE | LS_FOR_BINLOG | LS_FOR_GTID},
     {LS_FOR_TRIGGERS, "triggers", "CREATE TRIGGER under writers may fail on this node only", 0},
     {LS_FOR_ALTER, "alter", "lockstepctl alter may hold up commits for seconds, again and again",
      0},

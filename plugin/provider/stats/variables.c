@@ -337,7 +337,10 @@ static void put_format_enables(struct value *v, unsigned format)
     _Static_assert(LS_RECORD_FORMAT == 10, "say what the newest format enables");
 
     if (format > 0 && format < LS_RECORD_FORMAT) {
-        put_text(v, "the newest protocol, and the upgrade to the next release");
+        put_text(v, ls_engine_choice_will_refuse_writes()
+                        ? LS_REFUSED_ENGINES_TEXT
+                        ", the newest protocol, and the upgrade to the next release"
+                        : "the newest protocol, and the upgrade to the next release");
     }
 }
 

@@ -5,11 +5,18 @@
 
 #include "gcomm/core/engine_policy.h"
 
+struct ls_config;
 struct ls_provider;
 
 /* Returns the value in force, which is never LS_ENGINES_UNSET. For any thread; takes no lock. */
 enum ls_engine_policy ls_engine_choice(void);
+/* Whether clients' writes outside InnoDB are refused. For any thread; takes no lock. */
+bool ls_engine_choice_refuses_writes(void);
+/* Whether they are from LS_FORMAT_REFUSED_ENGINES on. */
+bool ls_engine_choice_will_refuse_writes(void);
 
+/* Takes the cluster format from a configuration as it is delivered: a raise is no view. */
+void ls_engine_choice_deliver(const struct ls_config *c);
 /* Sets the value to that of a view. */
 void ls_engine_choice_take(enum ls_engine_policy value);
 /* Saves a changed value for a bootstrap without a log, and logs it. Call it on the applier that

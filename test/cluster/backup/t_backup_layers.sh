@@ -3,6 +3,7 @@
 . "$(dirname "$0")/lib.sh"
 . "$(dirname "$0")/ctl.sh"
 . "$(dirname "$0")/backup.sh"
+other_engines keep
 test_begin
 NODE_OPTIONS="gcache.size=128M"
 must cluster_start 1

@@ -5,6 +5,7 @@
 . "$(dirname "$0")/backup.sh"
 . "$(dirname "$0")/bucket.sh"
 need zstd mbstream
+other_engines keep
 test_begin
 profile_has log_key && plain=no || plain=yes
 mkdir "$LS_WORK/store"

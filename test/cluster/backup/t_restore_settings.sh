@@ -4,6 +4,7 @@
 . "$(dirname "$0")/ctl.sh"
 . "$(dirname "$0")/backup.sh"
 without_switch
+other_engines keep
 test_begin
 printf '%s\n' "1;$(openssl rand -hex 32)" "2;$(openssl rand -hex 32)" >"$LS_WORK/table-keys"
 export TZ=EST5EDT,M3.2.0,M11.1.0

@@ -3,6 +3,7 @@
 # shellcheck shell=bash source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
 . "$(dirname "$0")/binlog.sh"
+other_engines keep
 test_begin
 NODE_CNF=$BINLOG_CNF
 must cluster_start 1

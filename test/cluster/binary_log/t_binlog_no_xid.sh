@@ -5,6 +5,7 @@
 . "$(dirname "$0")/binlog.sh"
 NODE_OPTIONS="cluster.managed=no" # no commit may sync InnoDB
 without_switch
+other_engines keep
 test_begin
 NODE_CNF="$BINLOG_CNF
 wsrep-mode=REPLICATE_MYISAM"

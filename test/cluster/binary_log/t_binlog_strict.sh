@@ -5,6 +5,7 @@
 . "$(dirname "$0")/binlog.sh"
 . "$(dirname "$0")/../../scripts/lib/session.sh"
 without_switch
+other_engines keep
 test_begin
 NODE_CNF=$BINLOG_CNF
 must with_plugin

@@ -5,6 +5,7 @@
 NODE_OPTIONS="read.mode=quorum" # for the check of causal reads
 ignoring_ddl_errors
 without_read_wait
+other_engines keep
 test_begin
 must with_plugin
 must cluster_start 2

@@ -3,6 +3,7 @@
 # value, and raises no alarm while all nodes write.
 # shellcheck source=test/cluster/verify.sh
 . "$(dirname "$0")/verify.sh"
+other_engines keep
 test_begin
 must cluster_start 3
 

@@ -3,6 +3,7 @@
 # shellcheck source=test/cluster/doctor.sh
 . "$(dirname "$0")/doctor.sh"
 SST=rsync
+other_engines keep
 test_begin
 must install -d -o mysql "$LS_WORK/volume"
 must cluster_start 1

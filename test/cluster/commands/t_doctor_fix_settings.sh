@@ -5,6 +5,7 @@
 profile_without binlog "only one node is to have a binary log"
 ignoring_ddl_errors
 without_read_wait
+other_engines keep
 test_begin
 must with_plugin
 must cluster_prepare 2

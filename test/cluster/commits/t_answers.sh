@@ -4,6 +4,7 @@
 # shellcheck source=test/cluster/transparent.sh
 . "$(dirname "$0")/transparent.sh"
 without_switch
+other_engines keep
 test_begin
 must with_plugin
 must cluster_start 2

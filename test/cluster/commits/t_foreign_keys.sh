@@ -2,6 +2,7 @@
 # texts with accents, cause no false conflict. SEED and STEPS choose the random statements.
 # shellcheck shell=bash source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
+other_engines keep
 test_begin
 must with_plugin
 must cluster_start 2

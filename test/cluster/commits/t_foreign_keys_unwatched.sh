@@ -1,6 +1,7 @@
 # A node that cannot watch its data directory says so, and still knows each foreign key after replicated and unreplicated DDL.
 # shellcheck shell=bash source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
+other_engines keep
 test_begin
 must gcc -shared -fPIC -o "$LS_WORK/no_inotify.so" "$LS_ROOT/test/cluster/no_inotify.c"
 NODE_PRELOAD=$LS_WORK/no_inotify.so

@@ -10,6 +10,7 @@ innodb-flush-log-at-timeout=2700
 innodb-stats-persistent=OFF"
 NODE_OPTIONS+="cluster.managed=no;"
 without_switch
+other_engines keep
 test_begin
 must cluster_start 2
 must sql 1 "CREATE DATABASE d; USE d; CREATE SEQUENCE s NOCACHE INCREMENT BY 0;

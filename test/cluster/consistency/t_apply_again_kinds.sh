@@ -4,6 +4,7 @@
 # shellcheck source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
 . "$(dirname "$0")/apply_again.sh"
+other_engines keep
 test_begin
 must cluster_start_with_tmpdirs
 must sql 1 "CREATE DATABASE t; USE t; CREATE TABLE b (id INT PRIMARY KEY, b LONGBLOB); CREATE TABLE k (id INT PRIMARY KEY, n INT);

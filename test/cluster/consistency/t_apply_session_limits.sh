@@ -4,6 +4,7 @@
 . "$(dirname "$0")/lib.sh"
 NODE_CNF=$(printf '%s\n' log-bin=bin log-slave-updates sql-safe-updates max-join-size=5000 max-heap-table-size=65536 \
     group-concat-max-len=4096 max-recursive-iterations=20 tmp-disk-table-size=2M)
+other_engines keep
 test_begin
 [ "${PATCHES:-}" != no ] || test_skip "a node without patches keeps its limits"
 must cluster_start 3

@@ -3,6 +3,7 @@
 # shellcheck source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
 . "$(dirname "$0")/apply_again.sh"
+other_engines keep
 test_begin
 [ "${PATCHES:-}" != no ] || test_skip "a node without patches applies nothing again"
 must cluster_start_with_tmpdirs

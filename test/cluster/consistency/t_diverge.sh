@@ -5,6 +5,7 @@
 . "$(dirname "$0")/scrub.sh"
 THREADS=1 # so that one lock holds back all that a node applies
 ignoring_ddl_errors
+other_engines keep
 test_begin
 must with_plugin
 must cluster_start 3

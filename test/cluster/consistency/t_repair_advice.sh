@@ -8,6 +8,7 @@ count() { on_all "SELECT COUNT(*) FROM t.$1"; }
 letters() { on_all "SELECT GROUP_CONCAT(v ORDER BY id SEPARATOR '') FROM t.letters"; }
 spell() { alone "$1" "UPDATE t.letters SET v = SUBSTR('$2', id, 1)"; }
 
+other_engines keep
 test_begin
 must with_plugin
 must cluster_start 3

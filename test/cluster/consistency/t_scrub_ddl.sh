@@ -4,6 +4,7 @@
 . "$(dirname "$0")/scrub.sh"
 NODE_CNF="secure-timestamp=YES"
 profile_without schema "its DEFAULT CURRENT_TIMESTAMP column differs under secure_timestamp=YES"
+other_engines keep
 test_begin
 must with_plugin
 must gcc -shared -fPIC -o "$LS_WORK/plugins/udf.so" "$LS_ROOT/test/cluster/udf.c"

@@ -46,7 +46,7 @@ must sql 1 "CREATE TABLE t.twice (id INT PRIMARY KEY, k INT); INSERT INTO t.twic
 expect "a statement fails after a note that only the appliers have" refused 1062 1 "SET sql_notes = OFF; ALTER TABLE t.twice DROP IF EXISTS none, ADD UNIQUE (k)"
 all_stay
 if [ "${PATCHES:-}" != no ]; then
-    must sql 1 "SET GLOBAL wsrep_provider_options = 'cluster.transparent=yes'"
+    must sql 1 "SET GLOBAL wsrep_provider_options = 'cluster.other_engines=convert'"
     converts() { [[ $(sql 1 "CREATE OR REPLACE TABLE t.m (id INT PRIMARY KEY) ENGINE=MyISAM; SHOW WARNINGS") == *1266* ]]; }
     must wait_until 30 converts
     expect "or after a warning that only its origin has" refused 1050 1 "CREATE TABLE t.m (id INT PRIMARY KEY) ENGINE=MyISAM"

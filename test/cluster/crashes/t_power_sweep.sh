@@ -9,6 +9,7 @@
 : "${SWEEP:=3}" "${SWEEP_SEED:=1}"
 CUTS=(all.now all.later one.now one.later)
 MODEL=4
+other_engines keep
 test_begin
 must mkdir "$LS_WORK/plugins"
 must cp -s /usr/lib/mysql/plugin/*.so "$LS_WORK/plugins"

@@ -4,6 +4,7 @@
 . "$(dirname "$0")/lib.sh"
 NODE_CNF="log-bin=bin
 log-slave-updates"
+other_engines keep
 test_begin
 must cluster_start 1
 must sql 1 "CREATE DATABASE d; USE d; CREATE TABLE t (id INT PRIMARY KEY);

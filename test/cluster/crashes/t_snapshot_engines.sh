@@ -7,6 +7,7 @@
 NODE_CNF="log-bin=bin
 log-slave-updates"
 SST=${METHOD:-mariabackup} START_TIMEOUT=90
+other_engines keep
 test_begin
 must cluster_prepare 3
 must node_start 1 --wsrep-new-cluster

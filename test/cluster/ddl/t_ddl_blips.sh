@@ -2,6 +2,7 @@
 #   BLIPS   how many of each kind, in turn on each node (3)
 # shellcheck shell=bash source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
+other_engines keep
 test_begin
 NODE_CNF="wsrep_mode=REPLICATE_MYISAM"
 must spaces_make 3

@@ -2,6 +2,7 @@
 # A difference is found in each kind of object, outlasts restarts, and keeps its node from being a donor.
 # shellcheck source=test/cluster/digests.sh
 . "$(dirname "$0")/digests.sh"
+other_engines keep
 test_begin
 must with_plugin
 must cluster_start 3

@@ -3,6 +3,7 @@
 . "$(dirname "$0")/digests.sh"
 # shellcheck source=test/cluster/backup.sh
 . "$(dirname "$0")/backup.sh"
+other_engines keep
 test_begin
 ignoring_ddl_errors
 must with_plugin

@@ -2,6 +2,7 @@
 # cluster waits has changed alone: it ends, so that its service manager restarts it.
 # shellcheck shell=bash source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
+other_engines keep
 test_begin
 must gcc -shared -fPIC -o "$LS_WORK/hold_ddl.so" hold_ddl.c
 NODE_PRELOAD=$LS_WORK/hold_ddl.so

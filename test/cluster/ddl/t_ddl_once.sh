@@ -2,6 +2,7 @@
 # All nodes crash in or just after a statement that is not idempotent. It never runs twice, and the nodes end up equal.
 # shellcheck source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
+other_engines keep
 test_begin
 NODE_CNF="wsrep-mode=REPLICATE_MYISAM
 innodb-flush-log-at-timeout=6"

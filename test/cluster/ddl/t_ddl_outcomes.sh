@@ -4,6 +4,7 @@
 . "$(dirname "$0")/streams.sh"
 . "$(dirname "$0")/ctl.sh"
 ignoring_ddl_errors
+other_engines keep
 test_begin
 must with_plugin
 must cluster_start 3

@@ -2,6 +2,7 @@
 # shellcheck source=test/cluster/prevent.sh
 . "$(dirname "$0")/prevent.sh"
 ignoring_ddl_errors
+other_engines keep
 test_begin
 must with_plugin
 must cluster_start 3

@@ -1,6 +1,7 @@
 # DML on MyISAM and Aria tables is replicated as a statement, before the server has checked locks and column privileges.
 # shellcheck shell=bash source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
+other_engines keep
 test_begin
 NODE_CNF="wsrep-mode=REPLICATE_MYISAM,REPLICATE_ARIA"
 must cluster_start 3

@@ -2,6 +2,7 @@
 # DDL that fails on one node for a local reason, and leaves its tables as they are on the other nodes, starts no vote.
 # shellcheck source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
+other_engines keep
 test_begin
 must with_plugin
 must cluster_start 3

@@ -2,6 +2,7 @@
 # shellcheck shell=bash source=test/cluster/prevent.sh
 . "$(dirname "$0")/prevent.sh"
 THREADS=1 # so that one lock holds back all that a node applies
+other_engines keep
 test_begin
 must cluster_start 2
 must sql 1 "CREATE DATABASE t; CREATE TABLE t.gate (id SERIAL)"

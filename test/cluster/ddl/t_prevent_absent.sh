@@ -3,6 +3,7 @@
 . "$(dirname "$0")/prevent.sh"
 # shellcheck source=test/cluster/backup.sh
 . "$(dirname "$0")/backup.sh"
+other_engines keep
 test_begin
 must with_plugin
 must cluster_start 2

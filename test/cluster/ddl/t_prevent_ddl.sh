@@ -1,6 +1,7 @@
 # DDL that the server replicates inexactly or not at all reaches all nodes as it was meant, or is refused.
 # shellcheck shell=bash source=test/cluster/prevent.sh
 . "$(dirname "$0")/prevent.sh"
+other_engines keep
 test_begin
 must cluster_prepare 2
 must node_start 1 --wsrep-new-cluster

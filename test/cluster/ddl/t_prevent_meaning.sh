@@ -2,6 +2,7 @@
 # shellcheck shell=bash source=test/cluster/prevent.sh
 . "$(dirname "$0")/prevent.sh"
 THREADS=1 # parallel appliers can store inserts in another order
+other_engines keep
 test_begin
 NODE_CNF="wsrep-auto-increment-control=OFF"
 must with_plugin

@@ -2,6 +2,7 @@
 # shellcheck shell=bash source=test/cluster/prevent.sh
 . "$(dirname "$0")/prevent.sh"
 NODE_CNF="wsrep-mode=REPLICATE_MYISAM"
+other_engines keep
 test_begin
 must cluster_start 2
 must sql 1 "CREATE DATABASE t"

@@ -8,6 +8,7 @@
 . "$(dirname "$0")/hosts.sh"
 # shellcheck source=test/cluster/setup.sh
 . "$(dirname "$0")/setup.sh"
+other_engines keep
 test_begin
 must install -d -o mysql "$LS_WORK/srv" # all hosts share it
 must hosts_make 2

@@ -1,6 +1,7 @@
 # A power cut empties MyISAM and non-transactional Aria tables with a DATA DIRECTORY, and spares those without one (docs/reference/single-sync.md).
 # shellcheck shell=bash source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
+other_engines keep
 test_begin
 must cluster_start_on_disks 1 700
 outside=$(node_dir 1)/disk/outside

@@ -6,6 +6,7 @@
 . "$(dirname "$0")/lacking.sh"
 node_options "ddl.build_min_size=0"
 without_switch
+other_engines convert
 test_begin
 must with_plugin
 must cluster_prepare 3

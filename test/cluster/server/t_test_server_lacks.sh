@@ -24,6 +24,7 @@ deadlock       _Z16close_connectionP3THDj      is not disconnected
 streams        wsrep_thd_transaction_id        DDL does not end the stream|the wrong transaction
 keys           my_file_total_opened            different keys conflict
 row-search     set_thd_stage_info              scans the table for each row
+local-writes   _Z19check_global_accessP3THD11privilege_tb any account gets RSU
 lock-retry     mysql_optional_plugins          the applier still waits
 purge          thd_current_command             old row versions stay|has grown beyond
 triggers       tc_size                         trigger

@@ -1,6 +1,7 @@
 # A node whose next seqno does not finish says what it waits for, and answers 503 if the cause is on that node.
 # shellcheck shell=bash source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
+other_engines keep
 test_begin
 must with_plugin
 must cluster_start 2

@@ -2,6 +2,7 @@
 # A converted table has the foreign keys, indexes and column types of the engine that it asked for, and a disconnect that loses its rows is reported.
 # shellcheck source=test/cluster/transparent.sh
 . "$(dirname "$0")/transparent.sh"
+other_engines convert
 test_begin
 must with_plugin
 must cluster_start 2

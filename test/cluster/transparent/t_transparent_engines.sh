@@ -2,15 +2,15 @@
 # With cluster.transparent, a new MyISAM, Aria or MEMORY table becomes InnoDB with a warning, alike on all nodes.
 # shellcheck source=test/cluster/transparent.sh
 . "$(dirname "$0")/transparent.sh"
-without_switch
+other_engines keep
 test_begin
 must with_plugin
 must cluster_start 2
 must sql 1 "CREATE DATABASE t; CREATE TABLE t.old (id INT PRIMARY KEY) ENGINE=Aria TRANSACTIONAL=1 ROW_FORMAT=PAGE;
     CREATE TABLE t.parent (id INT PRIMARY KEY)"
 engine() { sql "$1" "SET wsrep_sync_wait = 15; SELECT ENGINE FROM information_schema.TABLES WHERE CONCAT(TABLE_SCHEMA, '.', TABLE_NAME) = '$2'"; }
-expect_same "with the switch off, a table keeps its engine" "Aria Aria" "$(engine 1 t.old) $(engine 2 t.old)"
-must transparent_set yes 1 2
+expect_same "under keep, a table keeps its engine" "Aria Aria" "$(engine 1 t.old) $(engine 2 t.old)"
+must ctl_exits 0 1 set cluster.other_engines=convert
 
 definition() { sql "$1" "SET wsrep_sync_wait = 15; SHOW CREATE TABLE $2"; }
 # gets ENGINE WARNING TABLE SQL: the statements succeed with that warning ("": none), and both nodes have the same table.
@@ -23,7 +23,7 @@ gets() {
     return 1
 }
 converts() { expect "$1" gets InnoDB "Using storage engine InnoDB for table '$2'" "t.$2" "$3"; }
-keeps() { expect "$1" gets MyISAM "'$2' keeps storage engine MyISAM.*rows are not replicated" "t.$2" "$3"; }
+keeps() { expect "$1" gets MyISAM "'$2' keeps storage engine MyISAM.*Writes to it are refused" "t.$2" "$3"; }
 
 converts "a full-text index" search "SET sql_mode = 'TRADITIONAL,NO_ENGINE_SUBSTITUTION'|
     CREATE TABLE search (page INT UNSIGNED NOT NULL, body MEDIUMTEXT NOT NULL, UNIQUE (page), FULLTEXT (body)) ENGINE=MyISAM DEFAULT CHARSET=utf8|
@@ -53,8 +53,8 @@ keeps "numbers within groups are MyISAM's alone" groups "CREATE TABLE groups $gr
 keeps "also by LIKE" groups2 "CREATE TABLE groups2 LIKE groups"
 LEVEL=Note keeps "and in a procedure with a handler" groups3 "BEGIN NOT ATOMIC DECLARE EXIT HANDLER FOR SQLEXCEPTION DO 0; CREATE TABLE groups3 $groups; END"
 keeps "as are so many columns" wide "CREATE TABLE wide ($(seq -s, -f 'c%g INT' 1100)) ENGINE=MyISAM"
-expect_same "and with SELECT" "1 MyISAM" "$(sql 1 "CREATE TABLE t.groups4 $groups SELECT 5 g; SELECT id FROM t.groups4") $(engine 1 t.groups4)"
-must sql 1 "DROP TABLE t.groups4" 2>/dev/null
+expect "with SELECT, its rows are refused" grep -q "^ERROR 1180 .*'t.groups4' is not in InnoDB" <<<"$(sql 1 "CREATE TABLE t.groups4 $groups SELECT 5 g" 2>&1)"
+expect_silent "  and no node has the table" eval 'engine 1 t.groups4 && engine 2 t.groups4'
 expect "an existing table is not converted" gets MyISAM "" t.old "ALTER TABLE old ENGINE=MyISAM| CREATE TABLE IF NOT EXISTS old LIKE groups"
 expect "nor is one of the server's schemas" gets Aria "" mysql.mine "CREATE TABLE mysql.mine (a INT) ENGINE=Aria"
 expect "nor another engine" gets CSV "" t.sheet "CREATE TABLE sheet (a INT NOT NULL) ENGINE=CSV"

@@ -6,6 +6,7 @@ NODE_CNF+="
 binlog-ignore-db=mysql
 default-storage-engine=Aria"
 node_options "cluster.transparent=yes"
+other_engines convert
 test_begin
 must with_plugin
 must cluster_start 2

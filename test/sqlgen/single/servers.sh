@@ -27,7 +27,8 @@ NODE_CNF=$(
     [ "${1:-}" != binlog ] || profile_has binlog || printf '%s\n' log-bin=bin log-slave-updates server-id=1
     echo "$NODE_CNF"
 )
-export LOCKSTEP_PROVIDER_OPTIONS=cluster.transparent=${TRANSPARENT:-no} # Galera would refuse the option
+engines=${TRANSPARENT:+convert}
+export LOCKSTEP_PROVIDER_OPTIONS="cluster.transparent=${TRANSPARENT:-no};cluster.other_engines=${engines:-keep}" # Galera would refuse them
 THREADS=1
 start 2> >(grep -v 'failed to retrieve the MAC address' >&2) >&2 </dev/null || exit 1
 printf '%s\n' "$LS_WORK" "${MYSQL_PWD:-}" "$(node_pid 1) $(node_pid 2) $(node_pid 3)"

@@ -27,20 +27,20 @@ static void tables_have_their_rule_and_advice(void **state)
 {
     static const struct {
         const char *db, *table;
-        bool refuses_dml, refuses_server, is_servers;
+        bool refuses_dml, refuses_server;
         const char *advice;
     } cases[] = {
-        {"shop", "item", true, true, false, "ENGINE=InnoDB"},
-        {"shop", "slow_log", true, true, false, "ENGINE=InnoDB"},
-        {"mysql", "slow_log_old", true, true, false, "ENGINE=InnoDB"},
-        {"mysql", "slow_log", false, false, false, ""},
-        {"mysql", "column_stats", false, false, false, ""},
-        {"mysql", "gtid_slave_pos_Aria", false, false, false, ""},
-        {"mysql", "proc", true, false, true, "CREATE, ALTER or DROP"},
-        {"mysql", "procs_priv", true, true, true, "DROP USER"},
-        {"mysql", "global_priv", true, true, true, "DROP USER"},
-        {"mysql", "time_zone_name", true, true, true, "mariadb-tzinfo-to-sql"},
-        {"sys", "sys_config", true, true, true, "wsrep_on=OFF"},
+        {"shop", "item", true, true, "ENGINE=InnoDB"},
+        {"shop", "slow_log", true, true, "ENGINE=InnoDB"},
+        {"mysql", "slow_log_old", true, true, "ENGINE=InnoDB"},
+        {"mysql", "slow_log", false, false, ""},
+        {"mysql", "column_stats", false, false, ""},
+        {"mysql", "gtid_slave_pos_Aria", false, false, ""},
+        {"mysql", "proc", true, false, "CREATE, ALTER or DROP"},
+        {"mysql", "procs_priv", true, true, "DROP USER"},
+        {"mysql", "global_priv", true, true, "DROP USER"},
+        {"mysql", "time_zone_name", true, true, "mariadb-tzinfo-to-sql"},
+        {"sys", "sys_config", true, true, "wsrep_on=OFF"},
     };
     char text[LS_LOCAL_WRITE_TEXT_SIZE];
 
@@ -50,7 +50,6 @@ static void tables_have_their_rule_and_advice(void **state)
 
         assert_int_equal(ls_local_write_is_refused(db, table, true), cases[i].refuses_dml);
         assert_int_equal(ls_local_write_is_refused(db, table, false), cases[i].refuses_server);
-        assert_int_equal(ls_local_write_is_servers_table(db, table), cases[i].is_servers);
         ls_local_write_word(db, table, LS_LOCAL_WRITE_ROWS, text);
         assert_non_null(strstr(text, table));
         assert_non_null(strstr(text, cases[i].advice));

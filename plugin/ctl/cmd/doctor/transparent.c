@@ -19,9 +19,6 @@ static const struct need {
      "There are sequences, which can repeat a value after a rollback and a failover."},
     {"SELECT 1 FROM information_schema.EVENTS WHERE STATUS <> 'DISABLED'",
      "There are events. Each runs on one node, and no other node takes it over."},
-    {TABLES " AND ENGINE IN ('MyISAM', 'Aria', 'MEMORY')",
-     "An application creates MyISAM, Aria or MEMORY tables. The next ones will not be replicated "
-     "either."},
 };
 
 /* A failure is not reported: the checks of tables ask the same, and do. */

@@ -105,6 +105,14 @@ static enum ls_rc make_transparent(struct ls_ctl_node *n, struct ls_error *err)
                           n, err);
 }
 
+static enum ls_rc choose_other_engines(struct ls_ctl_node *n, struct ls_error *err)
+{
+    const char *value = ls_setup_options.other_engines;
+
+    return ls_check_query(
+        value == NULL || ls_ctl_set_provider_option(n, "cluster.other_engines", value), n, err);
+}
+
 static enum ls_ctl_exit finish(struct ls_ctl_node *n, const struct ls_setup_member *m)
 {
     struct ls_ctl_admin admin;
@@ -113,6 +121,7 @@ static enum ls_ctl_exit finish(struct ls_ctl_node *n, const struct ls_setup_memb
 
     n->timeout_us = 0;
     rc = rc != LS_OK ? rc : ls_local_server_verify(n, m, &err);
+    rc = rc != LS_OK ? rc : choose_other_engines(n, &err);
     const bool is_refused = rc == LS_OK && make_transparent(n, &refusal) != LS_OK;
     rc = rc != LS_OK ? rc : ls_setup_causal_reads_settle(n, &err);
     rc = rc != LS_OK ? rc : ls_local_server_add_sst_account(n, &err);

@@ -1,13 +1,17 @@
 /* See schema.h. */
 #include "plugin/ctl/cmd/init/schema.h"
 
+#include "gcomm/core/engine_policy.h"
 #include "plugin/ctl/cli/option_file.h"
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/cluster/check.h"
 #include "plugin/ctl/host/machine.h"
 #include "plugin/ctl/os/terminal.h"
 #include "plugin/ctl/schema/checks.h"
+#include "plugin/ctl/schema/other_engines.h"
 #include "wsrep/base/options.h"
+
+#define NO_NODE "The server is no node yet"
 
 static bool is_set_to_no(const char *name)
 {
@@ -52,22 +56,19 @@ static enum ls_ctl_exit run_fixes(struct ls_ctl_node *n, const json_t *findings)
 
             ls_ctl_say(LS_CTL_PLAIN, "%s;", statement);
             if (!ls_ctl_exec(n, "%s", statement)) {
-                return ls_ctl_fail(LS_CTL_FAILED, "%s failed: %s. The server is no node yet",
-                                   statement, n->error);
+                return ls_ctl_fail(LS_CTL_FAILED, "%s failed: %s. " NO_NODE, statement, n->error);
             }
         }
     }
     return LS_CTL_OK;
 }
 
-static enum ls_ctl_exit report(const json_t *findings)
+static void report(const json_t *findings)
 {
-    enum ls_ctl_exit code = LS_CTL_OK;
-    bool harmful = false, fixable = false;
+    bool fixable = false;
 
     LS_EACH_JSON (f, findings) {
         ls_doctor_print_finding(f);
-        harmful = harmful || !ls_ctl_json_is(f, "severity", "note");
         fixable = fixable || json_array_size(json_object_get(f, "sql")) > 0;
     }
     if (json_array_size(findings) > 0) {
@@ -76,14 +77,34 @@ static enum ls_ctl_exit report(const json_t *findings)
     if (fixable) {
         ls_ctl_say(LS_CTL_PLAIN, "With --fix-schema, init runs the statements above.");
     }
+}
+
+static enum ls_ctl_exit confirm(const json_t *findings)
+{
+    enum ls_ctl_exit code = LS_CTL_OK;
+    bool harmful = false;
+
+    LS_EACH_JSON (f, findings) {
+        harmful = harmful || !ls_ctl_json_is(f, "severity", "note");
+    }
     if (harmful && !ls_ctl_common.dry_run && ls_terminal_is(stdin)) {
         ls_ctl_confirm(&code, "Create the cluster with this schema as it is?");
     }
     return code;
 }
 
+static bool has_engine_choice(void)
+{
+    LS_AUTO char *value = ls_ctl_provider_setting(LS_OTHER_ENGINES_OPTION);
+
+    return value != NULL || ls_setup_options.other_engines != NULL;
+}
+
 enum ls_ctl_exit ls_setup_schema_check(struct ls_ctl_node *n)
 {
+    if (ls_other_engines_check_option(ls_setup_options.other_engines) != LS_CTL_OK) {
+        return LS_CTL_USAGE;
+    }
     if (n->mysql == NULL) {
         if (ls_setup_options.fix_schema) {
             return ls_ctl_fail(LS_CTL_REFUSED, "--fix-schema needs the server: start it first. "
@@ -93,15 +114,27 @@ enum ls_ctl_exit ls_setup_schema_check(struct ls_ctl_node *n)
                                 "'lockstepctl doctor' before you add a node.");
         return LS_CTL_OK;
     }
+    json_auto_t *tables = ls_other_engines_find(n);
     enum ls_ctl_exit code = LS_CTL_OK;
-    json_t *findings = examine(n);
 
-    if (ls_setup_options.fix_schema && !ls_ctl_common.dry_run) {
-        code = run_fixes(n, findings);
-        json_decref(findings);
-        findings = code == LS_CTL_OK ? examine(n) : NULL;
+    if (tables == NULL) {
+        return ls_ctl_fail(LS_CTL_FAILED, "Nothing was changed: cannot list the tables: %s",
+                           n->error);
     }
-    code = code != LS_CTL_OK ? code : report(findings);
+    if (ls_setup_options.fix_schema && !ls_ctl_common.dry_run) {
+        code = ls_other_engines_convert(n, tables, NO_NODE);
+        json_auto_t *fixes = code == LS_CTL_OK ? examine(n) : NULL;
+        code = code != LS_CTL_OK ? code : run_fixes(n, fixes);
+    }
+    json_t *findings = code == LS_CTL_OK ? examine(n) : NULL;
+    report(findings);
+    if (json_array_size(tables) > 0 && !ls_setup_options.fix_schema && !has_engine_choice() &&
+        ls_other_engines_ask(tables, &code)) {
+        code = ls_other_engines_convert(n, tables, NO_NODE);
+        json_decref(findings);
+        findings = examine(n);
+    }
+    code = code != LS_CTL_OK ? code : confirm(findings);
     ls_setup_add_findings(findings);
     return code;
 }

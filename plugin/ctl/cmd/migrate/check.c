@@ -4,13 +4,20 @@
 #include "plugin/ctl/cmd/migrate/plan.h"
 #include "plugin/ctl/cmd/migrate/steps.h"
 #include "plugin/ctl/schema/checks.h"
+#include "plugin/ctl/schema/other_engines.h"
+
+static const char *other_engines;
 
 static const struct ls_ctl_option options[] = {
     {"to", "PROVIDER", "`lockstep` or `galera`. Default: the one that the cluster does not run.",
      .text = &ls_migrate_to},
+    {"other-engines", "VALUE",
+     "The value of `cluster.other_engines` that you will set after the switch. Without it, a table "
+     "outside InnoDB is a blocker.",
+     .text = &other_engines},
     {0}};
 
-/* The switch changes no table, so nothing in the schema is a blocker. */
+/* The switch changes no table, so none of these findings is a blocker. */
 static void add_schema(json_t *findings, const struct ls_ctl_cluster *c,
                        enum ls_ctl_provider target)
 {
@@ -33,16 +40,53 @@ static void add_schema(json_t *findings, const struct ls_ctl_cluster *c,
     }
 }
 
+/* Galera takes writes to such tables, and Lockstep refuses them unless it is told to keep them. */
+static void add_other_engines(json_t *findings, struct ls_ctl_node *n)
+{
+    json_auto_t *tables = ls_other_engines_find(n);
+    json_auto_t *sql = json_array();
+    LS_AUTO_BUF struct ls_ctl_buf text = {0};
+
+    if (tables == NULL) {
+        ls_ctl_buf_add(&text, "Tables outside InnoDB could not be looked for: %s", n->error);
+    } else if (other_engines != NULL) {
+        ls_ctl_buf_add(&text,
+                       "After the switch, and before clients return, run `lockstepctl set "
+                       "cluster.other_engines=%s`",
+                       other_engines);
+    } else if (json_array_size(tables) > 0) {
+        ls_ctl_buf_add(&text,
+                       "Lockstep refuses writes to tables outside InnoDB. To allow rows that "
+                       "exist on one node only, check again with --other-engines=keep. Or "
+                       "convert them, once all nodes have the same rows:");
+        LS_EACH_JSON (t, tables) {
+            ls_ctl_buf_add(&text, "%s %s", json_array_size(sql) > 0 ? ";" : "",
+                           ls_ctl_json_get(t, "sql"));
+            json_array_append(sql, json_object_get(t, "sql"));
+        }
+    } else {
+        return;
+    }
+    json_array_insert_new(findings, ls_migrate_count(findings, "blocker"),
+                          json_pack("{s:s, s:o, s:[], s:s, s:O}", "level",
+                                    other_engines != NULL ? "warning" : "blocker", "text",
+                                    ls_ctl_json_text(text.text), "nodes", "check", "other-engines",
+                                    "sql", sql));
+}
+
 static enum ls_ctl_exit report(const struct ls_ctl_cluster *c, enum ls_ctl_provider target)
 {
     json_t *findings = ls_migrate_findings(c, target, true);
-    bool ready = ls_migrate_count(findings, "blocker") == 0;
     bool in_turn =
         ls_migrate_stops_in_turn(c, ls_ctl_status_number(c->nodes[0], "wsrep_cluster_size", 0));
 
     if (ls_ctl_is_synced(c->nodes[0])) {
         add_schema(findings, c, target);
+        if (target == LS_CTL_LOCKSTEP) {
+            add_other_engines(findings, c->nodes[0]);
+        }
     }
+    const bool ready = ls_migrate_count(findings, "blocker") == 0;
     ls_ctl_say(LS_CTL_BOLD, "Switching %zu node%s to %s:", c->count, c->count == 1 ? "" : "s",
                ls_migrate_name(target));
     ls_migrate_print(findings, true);
@@ -65,7 +109,7 @@ static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
     enum ls_ctl_provider target = ls_migrate_to != NULL ? ls_migrate_target() : LS_CTL_LOCKSTEP;
     LS_AUTO_BY(ls_ctl_cluster_close) struct ls_ctl_cluster c = {0};
 
-    if (target == LS_CTL_NO_PROVIDER) {
+    if (target == LS_CTL_NO_PROVIDER || ls_other_engines_check_option(other_engines) != LS_CTL_OK) {
         return LS_CTL_USAGE;
     }
     if (!ls_migrate_cluster_open(&c)) {

@@ -67,6 +67,7 @@ void ls_lab_check_ids(struct ls_lab *l);
 void ls_lab_make_transparent(struct ls_lab *l);
 
 /* checks_objects.c */
+void ls_lab_check_local_writes(struct ls_lab *l);
 void ls_lab_check_tables(struct ls_lab *l);
 void ls_lab_check_events(struct ls_lab *l);
 

@@ -14,6 +14,12 @@ void ls_lab_check_tables(struct ls_lab *l)
     struct ls_lab_session *s = ls_lab_open(l, 1);
 
     ls_lab_make_transparent(l);
+    const char *typed =
+        ls_lab_do(s, "SELECT COUNT(*) FROM information_schema.GLOBAL_VARIABLES"
+                     " WHERE VARIABLE_NAME = 'wsrep_provider_cluster_other_engines'");
+    ls_lab_do(s, "SET GLOBAL %s",
+              strcmp(typed, "1") == 0 ? "wsrep_provider_cluster_other_engines = 'convert'"
+                                      : "wsrep_provider_options = 'cluster.other_engines=convert'");
     ls_lab_expect(s, "CREATE TABLE a (id INT PRIMARY KEY) ENGINE=MyISAM ROW_FORMAT=FIXED", 0, why);
     ls_lab_expect(s, "EXECUTE IMMEDIATE 'CREATE TABLE b ENGINE=MEMORY SELECT ? id' USING 1", 0,
                   why);

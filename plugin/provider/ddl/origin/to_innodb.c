@@ -4,6 +4,7 @@
 
 #include "plugin/provider/apply/open_creations.h"
 #include "plugin/provider/ddl/origin/create_select.h"
+#include "plugin/provider/ddl/origin/emptying.h"
 #include "plugin/provider/ddl/origin/engine_refusal.h"
 #include "plugin/provider/ddl/rules/conversion.h"
 #include "plugin/provider/ddl/table_facts.h"
@@ -72,7 +73,8 @@ static void word_kept(const struct ls_table_name *t, const char *engine, const c
              t->table, engine, why, number,
              ls_server_replicates_engine(engine)
                  ? "Its changes are replicated only as statements, by wsrep_mode"
-                 : "Its rows are not replicated");
+             : ls_engine_choice_refuses_writes() ? "Writes to it are refused"
+                                                 : "Its rows are not replicated");
 }
 
 static bool execute(const char *text, size_t len)
@@ -295,7 +297,7 @@ static bool create_by_choice(struct ls_parsed_create *statement)
 
     if ((c.text == NULL && !c.is_like) || !find_table(&text, &t)) {
         ok = ls_create_table_proceed(statement);
-    } else if (choice == LS_ENGINES_REFUSE) {
+    } else if (choice == LS_ENGINES_REFUSE && !ls_emptying_has_dropped(&t)) {
         const char *engine = ls_engine_refusal_of_create(&text, &t);
 
         if (engine != NULL) {

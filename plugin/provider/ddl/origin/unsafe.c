@@ -2,6 +2,7 @@
 #include "plugin/provider/ddl/origin/unsafe.h"
 
 #include "plugin/provider/ddl/origin/divergence.h"
+#include "plugin/provider/ddl/origin/emptying.h"
 #include "plugin/provider/ddl/origin/survey.h"
 #include "plugin/provider/ddl/sorted.h"
 #include "plugin/provider/mariadb/server/abi/server.h"
@@ -111,7 +112,7 @@ bool ls_unsafe_refuses(struct ls_provider *p, const wsrep_key_t *keys, size_t co
     const enum ls_unsafety result = examine(p, ls_monitor_position(&p->apply_order), LS_PATIENT);
 
     *hold = result == LS_SAFE_NOW;
-    return result > LS_SAFE_NOW && refuses(p);
+    return (result > LS_SAFE_NOW && refuses(p)) || ls_emptying_refuses(keys, count, *events);
 }
 
 bool ls_unsafe_refuses_now(struct ls_provider *p)

@@ -4,22 +4,23 @@
 #include "plugin/provider/mariadb/server/abi/symbols.h"
 #include "plugin/server/constants.h"
 
-/* A MEM_ROOT of the public my_alloc.h, with one free block. A handler has under 4 KiB. */
+#include <string.h>
+
+/* A MEM_ROOT of the public my_alloc.h, with one free block. ARCHIVE's handler has buffers in it. */
 struct memory {
     void *root[32];
     struct {
         struct ls_server_block head;
-        char bytes[16384];
+        char bytes[262144];
     } block;
 };
 
-static const void *make_handler(struct memory *m, int type)
+static const void *make_handler(struct memory *m, void *engine)
 {
+    memset((void *)m->root, 0, sizeof(m->root));
     m->root[0] = &m->block;
-    m->block.head.left = sizeof(m->block.bytes);
-    m->block.head.size = sizeof(m->block);
-    void *engine = ls_symbols.find_engine(NULL, type);
-
+    m->block.head =
+        (struct ls_server_block){.left = sizeof(m->block.bytes), .size = sizeof(m->block)};
     return engine != NULL ? ls_symbols.new_handler(NULL, (void *)m->root, engine) : NULL;
 }
 
@@ -29,9 +30,17 @@ const void *ls_handler_sample(void)
     static const void *handler;
 
     if (handler == NULL && ls_symbols.find_engine != NULL && ls_symbols.new_handler != NULL) {
-        handler = make_handler(&memory, LS_DB_TYPE_INNODB);
+        handler = make_handler(&memory, ls_symbols.find_engine(NULL, LS_DB_TYPE_INNODB));
     }
     return handler;
+}
+
+ls_slot_function **ls_handler_table_of(void *engine)
+{
+    static struct memory memory;
+    const void *handler = make_handler(&memory, engine);
+
+    return handler != NULL ? *(ls_slot_function * *const *)handler : NULL;
 }
 
 ls_slot_function **ls_handler_slot(ls_slot_function *inherited)
@@ -50,7 +59,7 @@ ls_slot_function **ls_handler_partition_slot(ls_slot_function **slot, ls_slot_fu
     ls_slot_function **known = ls_handler_slot(inherited);
 
     if (known != NULL && handler == NULL) {
-        handler = make_handler(&memory, LS_DB_TYPE_PARTITION_DB);
+        handler = make_handler(&memory, ls_symbols.find_engine(NULL, LS_DB_TYPE_PARTITION_DB));
     }
     if (known == NULL || handler == NULL) {
         return NULL;

@@ -10,6 +10,7 @@
 #include "plugin/provider/mariadb/hooks/exempt.h"
 #include "plugin/provider/mariadb/hooks/failed_statement.h"
 #include "plugin/provider/mariadb/hooks/generated_ids.h"
+#include "plugin/provider/mariadb/hooks/local_writes.h"
 #include "plugin/provider/mariadb/hooks/lock_priority.h"
 #include "plugin/provider/mariadb/hooks/named_locks.h"
 #include "plugin/provider/mariadb/hooks/read_lock.h"
@@ -188,6 +189,18 @@ static const struct hook hooks[] = {
                  "handler has the known values before the field of the id",
      .without = "Ids count in steps, and some inserts are refused",
      .check = "transparent"},
+    {.name = "local-writes",
+     .install = ls_hook_local_writes,
+     .stage = LS_HOOKS_ENGINES_UP,
+     .guarantees = LS_FOR_LOCAL_WRITES,
+     .replaces = "`write_row`, `update_row`, `delete_row`, `delete_all_rows` and `external_lock` "
+                 "of the other storage engines' handlers, and the update function of "
+                 "`wsrep_OSU_method`",
+     .purpose = "Refuses a client's write that would stay on its node, and RSU without `SUPER`",
+     .verified = "Aria's exported functions stand at these distances from an inherited one. "
+                 "Another variable has its exported update function at that place",
+     .without = "Such a write gets OK, and one node has it",
+     .check = "local-writes"},
     {.name = "stored-position",
      .install = ls_hook_stored_position,
      .stage = LS_HOOKS_ENGINES_UP,

@@ -246,6 +246,11 @@ bool ls_server_autocommit_is_off(void)
     return has_option(LS_OPTION_NOT_AUTOCOMMIT);
 }
 
+bool ls_server_skips_unique_checks(void)
+{
+    return has_option(LS_OPTION_RELAXED_UNIQUE_CHECKS);
+}
+
 bool ls_server_is_in_transaction(void)
 {
     return has_option(LS_OPTION_NOT_AUTOCOMMIT | LS_OPTION_BEGIN);

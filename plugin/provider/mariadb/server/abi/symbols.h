@@ -41,6 +41,7 @@ enum ls_guarantee {
     LS_FOR_BUILD = 1ULL << 23,
     LS_FOR_BINLOG = 1ULL << 24,
     LS_FOR_REDO = 1ULL << 25,
+    LS_FOR_LOCAL_WRITES = 1ULL << 33,
     LS_FOR_IDS = 1ULL << 58, /* these five are the parts of cluster.transparent */
     LS_FOR_LOCKS = 1ULL << 59,
     LS_FOR_SEQUENCES = 1ULL << 60,
@@ -71,6 +72,8 @@ typedef void ls_server_error_handler(unsigned code, const char *text, unsigned l
 
 /* The names of the methods that a storage engine inherits begin with this. */
 #define LS_HANDLER_METHODS "_ZN7handler"
+/* Those of Aria's own methods with this. */
+#define LS_ARIA_METHODS "_ZN8ha_maria"
 /* And those of all virtual tables with this. */
 #define LS_VIRTUAL_TABLES "_ZTV"
 
@@ -370,6 +373,9 @@ typedef void ls_server_error_handler(unsigned code, const char *text, unsigned l
        int, void *thd, const char *db, const char *table, const void *tables, const void *change,  \
        const void *parents, const void *definition)                                                \
     FN(LS_FOR_BUILD, start_appliers, "_Z21wsrep_create_applierslb", bool, long count, bool locked) \
+    /* RSU needs a privilege */                                                                    \
+    FN(LS_FOR_LOCAL_WRITES, lacks_privilege, "_Z19check_global_accessP3THD11privilege_tb", bool,   \
+       void *thd, unsigned long long privileges, bool is_quiet)                                    \
     /* generated ids */                                                                            \
     FN(LS_FOR_IDS, duplicate_index, "_ZN7handler11get_dup_keyEi", unsigned, void *handler,         \
        int error)                                                                                  \

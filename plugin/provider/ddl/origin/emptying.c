@@ -1,0 +1,130 @@
+/* A dump drops each table, creates it and inserts its rows. So it may not drop a table whose writes
+ * are refused, which InnoDB might not take. One that was converted before comes back as InnoDB.
+ * divergence.c guards the server's own tables. */
+#include "plugin/provider/ddl/origin/emptying.h"
+
+#include "plugin/provider/ddl/table_facts.h"
+#include "plugin/provider/mariadb/formats/rewrite.h"
+#include "plugin/provider/mariadb/server/abi/server.h"
+#include "plugin/provider/mariadb/server/checks/refuse.h"
+#include "plugin/provider/mariadb/server/schema/frm_file.h"
+#include "plugin/provider/mariadb/server/session/statement_session.h"
+#include "plugin/provider/transparent/engine_choice.h"
+#include "plugin/sql/local_writes.h"
+
+#include "wsrep/base/hash.h"
+
+#include <stdatomic.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define DROPS_KEPT 16384
+
+/* The latest drops of all connections, as hashes. A connection can change its thread. */
+static _Atomic uint64_t drops[DROPS_KEPT];
+static _Atomic size_t drop_count;
+
+static uint64_t hash_of(const char *db, const char *table)
+{
+    return ls_hash64_seeded(table, strlen(table),
+                            ls_hash64_seeded(db, strlen(db), ls_server_connection_id()));
+}
+
+static void note_drop(const struct ls_table_name *n)
+{
+    atomic_store(&drops[atomic_fetch_add(&drop_count, 1) % DROPS_KEPT], hash_of(n->db, n->table));
+}
+
+bool ls_emptying_has_dropped(const struct ls_table_name *t)
+{
+    const uint64_t table = hash_of(t->db, t->table), db = hash_of(t->db, "");
+    bool has = false;
+
+    for (size_t i = 0; !has && i < DROPS_KEPT; i++) {
+        const uint64_t drop = atomic_load_explicit(&drops[i], memory_order_relaxed);
+
+        has = drop == table || drop == db;
+    }
+    return has;
+}
+
+/* Whether the table exists, and writes to it are refused. Sets its engine then. */
+static bool takes_no_rows(const struct ls_table_name *n, char engine[LS_ENGINE_NAME_SIZE])
+{
+    struct ls_frm frm;
+
+    if (!ls_local_write_is_refused(n->db, n->table, true) ||
+        !ls_frm_read(n->db, n->table, 0, &frm) || (frm.traits & LS_TRAIT_INNODB) != 0 ||
+        ls_statement_session_is_temporary(n)) {
+        return false;
+    }
+    ls_table_facts_engine(n, engine);
+    return engine[0] != '\0' && ls_local_write_engine_keeps_rows(engine) &&
+           !ls_server_replicates_engine(engine);
+}
+
+static bool is_refused(const struct ls_statement *st, const struct ls_table_name *n)
+{
+    char engine[LS_ENGINE_NAME_SIZE];
+
+    if (st->verb == LS_VERB_TRUNCATE) {
+        return takes_no_rows(n, engine);
+    }
+    return n->table[0] != '\0' && ls_server_skips_unique_checks() && takes_no_rows(n, engine) &&
+           strcmp(engine, "MRG_MyISAM") != 0; /* which has no rows in a dump */
+}
+
+static bool empties(const struct ls_statement *st)
+{
+    return st->verb == LS_VERB_TRUNCATE ||
+           ((st->verb == LS_VERB_DROP || (st->verb == LS_VERB_CREATE && st->or_replace)) &&
+            (st->target == LS_ON_TABLE || st->target == LS_ON_DATABASE));
+}
+
+static bool exists(const struct ls_table_name *n)
+{
+    return n->table[0] != '\0' ? ls_frm_has_file(n->db, n->table, "frm")
+                               : ls_frm_has_file(n->db, "db", "opt");
+}
+
+static bool check(const struct ls_statement *st, const wsrep_key_t *keys, size_t count)
+{
+    char text[LS_LOCAL_WRITE_TEXT_SIZE];
+    struct ls_table_name n;
+
+    if (st->verb == LS_VERB_CREATE && count > 1) {
+        count = 1; /* the others are its model and its parents */
+    }
+    for (size_t i = 0; i < count; i++) {
+        (void)ls_refuse_name_of(&keys[i], &n);
+        if (is_refused(st, &n)) {
+            ls_local_write_word(n.db, n.table, LS_LOCAL_WRITE_EMPTYING, text);
+            (void)ls_server_fail_statement(text);
+            return true;
+        }
+    }
+    for (size_t i = 0; i < count; i++) {
+        const bool is_table = ls_refuse_name_of(&keys[i], &n);
+
+        if ((is_table ? st->verb == LS_VERB_DROP : st->target == LS_ON_DATABASE) && exists(&n)) {
+            note_drop(&n);
+        }
+    }
+    return false;
+}
+
+/* An asynchronous replica stops at a refused row, and takes it once its table is converted. */
+bool ls_emptying_refuses(const wsrep_key_t *keys, size_t count, wsrep_buf_t events)
+{
+    struct ls_rewrite_query query;
+
+    if (!ls_engine_choice_refuses_writes() || ls_statement_session_follows_primary() ||
+        !ls_rewrite_read(events.ptr, events.len, &query)) {
+        return false;
+    }
+    const struct ls_statement st = ls_statement_parse(&query.text);
+    const bool refuses = empties(&st) && check(&st, keys, count);
+
+    free(query.memory);
+    return refuses;
+}

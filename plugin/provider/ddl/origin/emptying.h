@@ -1,0 +1,17 @@
+/* Keeps a script from emptying a table that it then cannot fill, because cluster.other_engines
+ * refuses the table or its rows. For the statement of this thread's connection. */
+#ifndef LS_PROVIDER_DDL_ORIGIN_EMPTYING_H
+#define LS_PROVIDER_DDL_ORIGIN_EMPTYING_H
+
+#include "plugin/sql/statement.h"
+#include "wsrep/api/wsrep_api.h"
+
+/* Checks a TOI statement by its keys and events, and notes what it drops. True: it is refused, and
+ * the client's error is set. */
+bool ls_emptying_refuses(const wsrep_key_t *keys, size_t count, wsrep_buf_t events);
+
+/* Whether the connection has dropped a table of this name, or its database. Its new table is then
+ * converted, because a refusal would leave none. */
+bool ls_emptying_has_dropped(const struct ls_table_name *t);
+
+#endif
