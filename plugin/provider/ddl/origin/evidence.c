@@ -27,6 +27,13 @@ static void read_tables(const struct ls_provider *p, struct ls_local_toi *t)
     t->facts.alters_own_rows = t->facts.command == LS_COMMAND_ALTER_TABLE && d.has_own_rows;
 }
 
+/* The server refuses to change a log table while it logs there, which each node decides itself. */
+static bool names_log_table(const struct ls_local_toi *t)
+{
+    return t->note != NULL && (ls_note_names(t->note, t->note_size, "mysql", "general_log").table ||
+                               ls_note_names(t->note, t->note_size, "mysql", "slow_log").table);
+}
+
 void ls_evidence_before(struct ls_provider *p, const wsrep_key_t *keys, size_t count,
                         bool may_become_unsafe, struct ls_local_toi *t)
 {
@@ -57,7 +64,8 @@ void ls_evidence_before(struct ls_provider *p, const wsrep_key_t *keys, size_t c
         command == LS_COMMAND_MAINTAIN || command == LS_COMMAND_TRUNCATE) {
         read_tables(p, t);
     }
-    t->flags = ls_ddl_needs_holding(f) || ls_origin_passwords_secrecy() != LS_SECRECY_NONE
+    t->flags = ls_ddl_needs_holding(f) || (command != LS_COMMAND_UNKNOWN && names_log_table(t)) ||
+                       ls_origin_passwords_secrecy() != LS_SECRECY_NONE
                    ? LS_DDL_FLAGS_HELD
                    : LS_WS_PROMPT;
 }

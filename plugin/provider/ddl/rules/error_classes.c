@@ -30,6 +30,7 @@ enum ls_refusal ls_refusal_of(unsigned error)
         return LS_REFUSAL_SESSION;
     case LS_ER_OPTION_PREVENTS_STATEMENT:
     case LS_ER_BINLOG_UNSAFE_ROUTINE:
+    case LS_ER_BAD_LOG_STATEMENT:
     case LS_ER_ALTER_OPERATION_NOT_SUPPORTED:
     case LS_ER_ALTER_OPERATION_NOT_SUPPORTED_REASON:
         return LS_REFUSAL_METHOD;
