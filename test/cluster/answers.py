@@ -294,6 +294,7 @@ def no_retries():
 def replayed(client, query):
     """The query has read the hot row, and an earlier write to that aborts its commit."""
     sent, replays = status("wsrep_replicated"), status("wsrep_local_replays")
+    run(client, "SET wsrep_sync_wait = 0")  # its BEGIN must not wait for that write
     with connect(1) as gate:
         run(gate, "LOCK TABLES gate READ")
         run(other, "BEGIN; INSERT INTO gate VALUES (); UPDATE hot SET n = 1; COMMIT")

@@ -27,8 +27,9 @@ for i in 2 3; do
     expect "node$i fails its read check" wait_until 20 health_is $i /replica 503
     expect "and lets its readers finish" health_is $i "/replica?drain=404" 404
 done
-reads_on_writer() { [ "$(through 3307 -e "SELECT @@wsrep_node_name, MIN(n) FROM t.big" | xargs)" = "node1 1" ]; }
+reads_on_writer() { [ "$(through 3307 -e "SELECT @@wsrep_node_name")" = node1 ]; }
 expect "reads go to the writer" wait_until 10 reads_on_writer
+expect_same "and see that transaction" "node1 1" "$(through 3307 -e "SELECT @@wsrep_node_name, MIN(n) FROM t.big" | xargs)"
 
 say "  a dump on the writer"
 must release 3

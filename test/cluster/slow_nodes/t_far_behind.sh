@@ -38,7 +38,7 @@ for i in $WRITERS; do
 done
 for pid in "${writers[@]}"; do expect "all that this client writes is taken" wait "$pid"; done
 expect_same "node2 has all of it" "$((6 * EACH))" "$(sql 2 "SET SESSION wsrep_sync_wait=15; SELECT SUM(n) FROM t.b")"
-expect "node3 has not" [ "$(sql 3 "SELECT SUM(n) FROM t.b")" -lt $EACH ]
+expect "node3 has not" [ "$(sql 3 "SET wsrep_sync_wait = 0; SELECT SUM(n) FROM t.b")" -lt $EACH ]
 expect "it says so" log_says 3 "cannot keep up: it has applied nothing for"
 expect_same "it is a member" 3 "$(status 1 wsrep_cluster_size)"
 expect "the others' disks have room" [ "$(disk_room "$(logs 1)")" -gt 51200 ]

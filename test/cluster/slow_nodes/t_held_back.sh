@@ -23,7 +23,7 @@ must wait_until 60 has_received
 
 session_send plain "INSERT INTO t.k VALUES ('plain')"
 session_send ddl "CREATE TABLE t.made (id INT PRIMARY KEY)"
-session loser "BEGIN; INSERT INTO t.k VALUES ('contested')"
+session loser "SET wsrep_sync_wait = 0; BEGIN; INSERT INTO t.k VALUES ('contested')"
 session_send loser COMMIT
 all_wait() { [ "$(status 3 wsrep_local_send_queue)" = 3 ] || [ "$(status 3 wsrep_local_cert_failures)" -gt 0 ]; }
 must wait_until 60 all_wait
