@@ -8,6 +8,7 @@
 #include "plugin/ctl/cmd/join/arbitrator.h"
 #include "plugin/ctl/cmd/join/backups.h"
 #include "plugin/ctl/cmd/join/system_tables.h"
+#include "plugin/ctl/host/causal_reads.h"
 #include "plugin/ctl/host/enrol.h"
 #include "plugin/ctl/host/former_cluster.h"
 #include "plugin/ctl/host/join_requirements.h"
@@ -127,6 +128,7 @@ static enum ls_ctl_exit finish(struct ls_ctl_node *n, const struct ls_setup_memb
     enum ls_rc rc = ls_local_server_start(n, &err);
 
     rc = rc != LS_OK ? rc : ls_local_server_verify(n, m, &err);
+    rc = rc != LS_OK ? rc : ls_setup_causal_reads_settle(n, &err);
     rc = rc != LS_OK ? rc : ls_setup_upgrade_await(&err);
     if (rc == LS_OK && ls_setup_upgrade_is_due(n)) {
         rc = ls_setup_upgrade_run(n, &err);
