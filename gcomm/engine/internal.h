@@ -18,6 +18,7 @@
 #include "gcomm/engine/disk_trend.h"
 #include "gcomm/engine/engine.h"
 #include "gcomm/engine/lag.h"
+#include "gcomm/engine/peer_commits.h"
 #include "gcomm/log/identity.h"
 #include "gcomm/net/net.h"
 #include "wsrep/base/assert.h"
@@ -195,6 +196,9 @@ struct engine_peer {
     int64_t applied;          /* the position that it reported; -1: none yet */
     int64_t applied_moved_us; /* its last report, or when it last had all that was awaited */
     bool applied_stalled;     /* it stalled: not waited for until it has caught up */
+    /* peer_commits.c */
+    int64_t committed;
+    uint64_t commits_answered; /* on this connection */
     /* reports.c */
     struct ls_member_report known;
     uint64_t received_bytes; /* at the last check */
@@ -586,6 +590,7 @@ struct ls_engine {
     struct admin admin;
     struct reports reports;
     struct lag lag;
+    struct peer_commits peer_commits;
     struct stream stream;
     struct early early;
     struct managed managed;

@@ -276,6 +276,7 @@ void engine_loop_turn_end(void *ctx)
         engine_flow_update(e); /* a pause begins at a tick and ends at once */
     }
     engine_peer_applied_turn(e);
+    engine_peer_commits_turn(e);
     engine_managed_turn(e);
     const uint64_t held_from = engine_batching_take(e);
     if (!e->left) {

@@ -96,6 +96,7 @@ static void on_peer_down(void *ctx, const struct ls_uuid *peer, bool unreachable
     if (p != NULL) {
         p->up = false;
         p->pause = LS_FLOW_GO;
+        p->commits_answered = 0;
         engine_peer_applied_down(e, p);
         engine_reports_changed(e);
         engine_flow_update(e);
@@ -222,6 +223,11 @@ static void on_signal(void *ctx, const struct ls_uuid *peer, enum ls_signal sign
     case LS_SIGNAL_PERIOD:
     case LS_SIGNAL_URGENT:
         engine_batching_signal(e, p, signal, value);
+        break;
+    case LS_SIGNAL_ASK_COMMITTED:
+    case LS_SIGNAL_COMMITTED:
+    case LS_SIGNAL_COMMITTED_BY:
+        engine_peer_commits_signal(e, p, signal, value);
         break;
     case LS_SIGNAL_WANT_APPLIED:
         engine_peer_applied_wanted(e, p, value);

@@ -53,6 +53,10 @@ enum ls_frame_type {
     /* 81 to 88: sst/transport/channel.h */
     LS_FRAME_PERIOD = 89, /* of the leader's beats, in microseconds; 0: they have ended */
     LS_FRAME_URGENT = 90, /* the leader is to send its batch now */
+    /* gcomm/engine/peer_commits.h, from cluster format 10 on */
+    LS_FRAME_ASK_COMMITTED = 91, /* a question's number */
+    LS_FRAME_COMMITTED = 92,     /* the last seqno that the sender has committed */
+    LS_FRAME_COMMITTED_BY = 93,  /* the question that the last COMMITTED answers */
 };
 
 struct ls_frame {

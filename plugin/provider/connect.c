@@ -35,6 +35,7 @@
 #include "plugin/provider/unapplied.h"
 
 #include "certification/index/index.h"
+#include "gcomm/engine/peer_commits.h"
 #include "gcomm/log/identity.h"
 #include "gcomm/options/cluster_url.h"
 #include "gcomm/options/engine_options.h"
@@ -218,6 +219,7 @@ static enum ls_rc create_engine(struct ls_provider *p, const struct ls_provider_
     if (rc != LS_OK) {
         return rc;
     }
+    ls_engine_show_commits(e, &p->commit_order.position);
     ls_engine_get_stats(e, &stats);
     rc = ls_change_check_start(p, stats.format, err);
     if (rc != LS_OK) {

@@ -1,6 +1,7 @@
 /* Waits until this node has applied a given seqno, or everything that any node has committed. */
 #include "plugin/provider/client/sync_wait.h"
 
+#include "plugin/provider/apply/context.h"
 #include "plugin/provider/client/context.h"
 #include "plugin/provider/mariadb/hooks/binlog.h"
 #include "plugin/provider/mariadb/hooks/read_session.h"
@@ -10,6 +11,7 @@
 #include "plugin/provider/node/state.h"
 #include "plugin/provider/recv/context.h"
 
+#include "gcomm/engine/peer_commits.h"
 #include "wsrep/os/clock.h"
 
 #include <limits.h>
@@ -21,7 +23,9 @@
 struct read {
     int64_t seqno; /* that must be applied */
     int64_t deadline_us;
-    bool has_locks; /* its statement has metadata locks already */
+    uint64_t question; /* its first to the other members; 0: none */
+    int64_t highest;   /* the commit that their answer has shown */
+    bool has_locks;    /* its statement has metadata locks already */
 };
 
 wsrep_status_t ls_sync_wait_last_committed(wsrep_t *self, wsrep_gtid_t *gtid)
@@ -90,27 +94,56 @@ static enum ls_rc begin_read(struct ls_provider *p, struct read *r, int timeout_
                : LS_E_TIMEOUT;
 }
 
-/* Returns LS_E_INTERRUPTED if the statement is killed, and LS_E_BUSY if it is in the way itself. */
-static enum ls_rc await_applied(struct ls_provider *p, const struct read *r)
+static bool is_statement(struct ls_provider *p, int64_t seqno)
 {
-    enum ls_rc rc = LS_E_TIMEOUT;
-    int64_t waiter;
+    ls_mutex_lock(&p->lock);
+    const bool is = ls_ddls_find(&p->apply->ddls, seqno) != NULL;
+    ls_mutex_unlock(&p->lock);
+    return is;
+}
 
-    for (int64_t slice_us = FIRST_CHECK_US; rc == LS_E_TIMEOUT; slice_us *= 2) {
-        slice_us = slice_us < CHECK_US ? slice_us : CHECK_US;
-        const int64_t until_us = ls_clock_us() + slice_us;
+/* Whether the next seqno is DDL that no node has finished. Nothing from there on has been
+ * acknowledged then, so the read has all that it needs. */
+static bool is_only_behind_ddl(struct ls_provider *p, struct read *r, int64_t until_us)
+{
+    const int64_t next = ls_monitor_position(&p->apply_order) + 1;
+    struct ls_engine *e = next <= r->seqno && next > r->highest && is_statement(p, next)
+                              ? ls_node_use_engine(p)
+                              : NULL;
 
-        if (until_us >= r->deadline_us) {
-            rc = ls_monitor_wait(&p->apply_order, r->seqno, r->deadline_us, NULL, NULL);
-            break;
-        }
-        rc = ls_monitor_wait(&p->apply_order, r->seqno, until_us, NULL, NULL);
+    if (e == NULL) {
+        return false;
+    }
+    /* A question can be lost with a connection. */
+    const uint64_t question = ls_engine_ask_commits(e);
+    r->question = r->question != 0 ? r->question : question;
+    const int64_t highest = ls_engine_await_commits(e, r->question, until_us);
+    ls_node_drop_engine(p);
+    r->highest = highest != INT64_MAX ? highest : r->highest;
+    return highest < next;
+}
+
+/* Returns LS_E_INTERRUPTED if the statement is killed, and LS_E_BUSY if it is in the way itself. */
+static enum ls_rc await_applied(struct ls_provider *p, struct read *r)
+{
+    enum ls_rc rc = ls_monitor_position(&p->apply_order) >= r->seqno ? LS_OK : LS_E_TIMEOUT;
+    int64_t slice_us = FIRST_CHECK_US, waiter;
+
+    for (int64_t now_us = ls_clock_us(); rc == LS_E_TIMEOUT && now_us < r->deadline_us;
+         now_us = ls_clock_us()) {
+        const int64_t until_us =
+            now_us + slice_us < r->deadline_us ? now_us + slice_us : r->deadline_us;
+
+        rc = slice_us > FIRST_CHECK_US && is_only_behind_ddl(p, r, until_us)
+                 ? LS_OK
+                 : ls_monitor_wait(&p->apply_order, r->seqno, until_us, NULL, NULL);
         if (rc == LS_E_TIMEOUT && r->has_locks &&
             ls_running_waits_for_me(&p->running, r->seqno + 1, &waiter)) {
             rc = LS_E_BUSY;
         } else if (rc == LS_E_TIMEOUT && ls_server_is_killed()) {
             rc = LS_E_INTERRUPTED;
         }
+        slice_us = 2 * slice_us < CHECK_US ? 2 * slice_us : CHECK_US;
     }
     /* Seqnos still advance on an inconsistent node, but nothing is applied. */
     return atomic_load(&p->state.inconsistent) ? LS_E_NOT_PRIMARY : rc;
@@ -131,6 +164,7 @@ static _Thread_local struct read locked_read;
 
 static enum ls_read_wait wait_with_locks(struct ls_provider *p, bool begins)
 {
+    locked_read = begins ? (struct read){0} : locked_read;
     locked_read.has_locks = begins;
     ls_server_wait_begin();
     enum ls_rc rc = begins ? begin_read(p, &locked_read, -1) : LS_OK;
