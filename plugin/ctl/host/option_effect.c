@@ -141,6 +141,15 @@ static bool holds(const struct ls_ctl_setting *s, const json_t *values)
     if (strcmp(s->name, "bind-address") == 0) {
         return !ls_address_is_loopback(found);
     }
+    if (strcmp(s->name, "log-bin") == 0) {
+        return found[0] != '\0' && found[0] != '('; /* "(No default value)" */
+    }
+    if (strncmp(s->name, "maximum-", strlen("maximum-")) ==
+            0 || /* the server shows none of these */
+        strcmp(s->name, "expire-logs-days") == 0 ||
+        strcmp(s->name, "max-binlog-size") == 0) {
+        return true;
+    }
     if (strcmp(found, "TRUE") == 0) {
         return is_on(wanted);
     }

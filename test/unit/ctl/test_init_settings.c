@@ -68,9 +68,26 @@ static void tests_have_the_settings_of_init(void **state)
     assert_string_equal(written, tested);
 }
 
+static void tests_have_the_settings_for_a_server_without_patches(void **state)
+{
+    const struct ls_setup_member m = {"production", "db1", {.host = "192.0.2.1", .port = 4567}, ""};
+    LS_AUTO char *path =
+        ls_ctl_format("%.*sunpatched.cnf", (int)(sizeof(INIT_CNF) - sizeof("init.cnf")), INIT_CNF);
+
+    setenv("LOCKSTEP_SERVER_PATCHES", "no", 1);
+    LS_AUTO char *text = ls_setup_settings_text(&m, "192.0.2.1", true);
+    LS_AUTO char *written = settings_in(fmemopen(text, strlen(text), "r"));
+    LS_AUTO char *tested = settings_in(fopen(path, "re"));
+
+    assert_non_null(strstr(written, tested));
+    assert_null(strstr(written, "innodb_flush_log_at_trx_commit=0"));
+}
+
 int main(void)
 {
-    const struct CMUnitTest tests[] = {cmocka_unit_test(tests_have_the_settings_of_init)};
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(tests_have_the_settings_of_init),
+        cmocka_unit_test(tests_have_the_settings_for_a_server_without_patches)};
 
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
