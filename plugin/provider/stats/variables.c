@@ -11,6 +11,7 @@
 #include "plugin/provider/node/binlog_report.h"
 #include "plugin/provider/node/fulltext.h"
 #include "plugin/provider/node/proxy_clients.h"
+#include "plugin/provider/node/restrictions.h"
 #include "plugin/provider/node/storage.h"
 #include "plugin/provider/recv/context.h"
 #include "plugin/provider/stats/builds.h"
@@ -129,7 +130,8 @@
     X(commits_stalled, put_flag, in->fitness.commits_stalled)                                      \
     X(commit_wait, put_text, ls_inputs_commit_wait(in)->text)                                      \
     X(commit_blocker, put_unless_zero, (int64_t)ls_inputs_commit_wait(in)->blocker)                \
-    X(write_obstacle, put_text, ls_session_write_obstacle())                                       \
+    X(write_obstacle, put_text, ls_restrictions_write_obstacle(in->p))                             \
+    X(server_needs, put_text, ls_restrictions_missing_setting())                                   \
     X(refused_full, put_flag, ls_connections_refused().full)                                       \
     X(refused_host, put_text, ls_connections_refused().host)                                       \
     X(writer_name, put_text, writer_name(in->all))                                                 \
