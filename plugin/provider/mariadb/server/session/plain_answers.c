@@ -27,7 +27,7 @@ enum { PROCESS_ID, PROCESS_USER, PROCESS_HOST, PROCESS_DB, PROCESS_COMMAND };
 /* The last commit of this thread. */
 static _Thread_local struct {
     bool is_of_client, ends_transaction;
-    char beginning[BEGINNING_SIZE]; /* of its statement, if it ends an open transaction */
+    char beginning[BEGINNING_SIZE]; /* of its innermost statement */
 } commit;
 
 static bool is_needed(void)
@@ -56,7 +56,7 @@ void ls_plain_answers_note_commit(void)
 {
     commit.is_of_client = is_needed() && !ls_description_is_of_replica();
     commit.ends_transaction = commit.is_of_client && ls_server_is_in_transaction();
-    if (commit.ends_transaction) {
+    if (commit.is_of_client) {
         read_beginning(commit.beginning);
     }
 }
@@ -80,7 +80,7 @@ static void close_connection(const char *why)
 
 struct process {
     unsigned long id;
-    bool executes_bulk;
+    bool is_no_bulk;
 };
 
 static void note_process(void *ctx, const struct ls_own_row *row)
@@ -90,7 +90,11 @@ static void note_process(void *ctx, const struct ls_own_row *row)
     if (row->count > PROCESS_COMMAND && row->values[PROCESS_ID] != NULL &&
         row->values[PROCESS_COMMAND] != NULL &&
         strtoul(row->values[PROCESS_ID], NULL, 10) == p->id) {
-        p->executes_bulk = strcmp(row->values[PROCESS_COMMAND], "Bulk_execute") == 0;
+        const char *command = row->values[PROCESS_COMMAND];
+
+        /* "Killed" can stand for any. */
+        p->is_no_bulk = strcmp(command, "Query") == 0 || strcmp(command, "Execute") == 0 ||
+                        strcmp(command, "Sleep") == 0;
     }
 }
 
@@ -107,10 +111,10 @@ static bool forgets_error(void)
                           (!ls_lexer_is(&s, "INSERT|REPLACE") || ls_lexer_seek(&s, "SELECT"));
 
     free(buffer);
-    if (may_loop) {
-        (void)ls_local_sql_ask("SHOW PROCESSLIST", LS_HURRIED, note_process, &p);
-    }
-    return p.executes_bulk;
+    return may_loop &&
+           ls_local_sql_ask("SHOW PROCESSLIST", LS_HURRIED, note_process, &p) !=
+               LS_ER_NOT_SUPPORTED_YET &&
+           !p.is_no_bulk;
 }
 
 void ls_plain_answers_lost(void)
@@ -128,13 +132,17 @@ void ls_plain_answers_lost(void)
     }
 }
 
+/* The statement that EXECUTE has run is gone by now, apart from its beginning. */
 static void answer_autocommit(void)
 {
     char *buffer = ls_alloc_raw(STATEMENT_MAX);
     struct ls_sql_text text;
-    const struct ls_lexer s = at_verb(ls_description_statement(buffer, STATEMENT_MAX), &text);
+    struct ls_lexer s = at_verb(ls_description_statement(buffer, STATEMENT_MAX), &text);
+    const bool is_prepared = ls_lexer_is(&s, "EXECUTE");
 
-    if (ls_replayed_returns_rows(s, ls_lexer_is(&s, "SELECT|WITH"))) {
+    s = is_prepared ? at_verb(commit.beginning, &text) : s;
+    if ((is_prepared && text.len == BEGINNING_SIZE - 1) ||
+        ls_replayed_returns_rows(s, ls_lexer_is(&s, "SELECT|WITH"))) {
         (void)ls_server_fail_statement(LS_REPLAYED_NO_RESULT);
     }
     free(buffer);
