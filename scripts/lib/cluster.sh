@@ -17,6 +17,7 @@ cluster_prepare() {
     NODES=$1
     for i in $(seq "$NODES"); do
         node_prepare "$i" || return 1
+        [[ " ${UNPATCHED_NODES:-} " != *" $i "* ]] || NODE_OPTIONS="${NODE_OPTIONS:+$NODE_OPTIONS;}server.patches=no" node_configure "$i"
     done
 }
 

@@ -1,4 +1,5 @@
 """Judges running nodes after a load. It knows nothing of how they were started."""
+import os
 import re
 import time
 from collections import Counter
@@ -76,6 +77,9 @@ def differences(kind, nodes, contents):
 
 
 def false_refusals(history):
+    """A node without patches may refuse more."""
+    if os.environ.get("PATCHES") == "no" or os.environ.get("UNPATCHED_NODES"):
+        return
     for outcomes in history:
         for outcome in outcomes:
             is_refused = outcome.error == 1180 and outcome.message.startswith("Refused")

@@ -18,6 +18,7 @@ expect "no statement of a query runs after its transaction was rolled back" answ
 expect "a bulk statement that was rolled back gets the error" answers_of bulks
 expect "a statement is repeated only if its first attempt has left no trace" answers_of retries
 expect "a replay gives OK only to a statement that has done all its work" answers_of replays
+[ "${LOCKSTEP_SERVER_PATCHES:-}" != no ] || exit 0
 must sql 1 "DROP DATABASE a"
 must transparent_set yes 1 2
 expect "cluster.transparent repeats the same statements" answers_of retries

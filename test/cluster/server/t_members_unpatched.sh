@@ -10,7 +10,7 @@ other_engines convert
 test_begin
 must with_plugin
 must cluster_prepare 3
-unpatched() { LOCKSTEP_SERVER_PATCHES=no "$@"; }
+unpatched() { LOCKSTEP_SERVER_PATCHES=no "$@" --log-bin=bin --log-slave-updates; }
 must node_start 1 --wsrep-new-cluster
 must node_start 2
 must unpatched node_start 3 --log-bin=bin --log-slave-updates
