@@ -132,6 +132,9 @@ enum ls_rc ls_setup_needs_describe(struct ls_ctl_node *n, char *out, size_t size
     if (ls_ctl_status(n, "lockstep_primary_site")[0] != '\0') {
         ls_ctl_buf_add(&b, "site=%s;", ls_ctl_status(n, "lockstep_primary_site"));
     }
+    if (ls_ctl_status_is(n, "lockstep_log_encrypted", "ON")) {
+        ls_ctl_buf_add(&b, "log-key=yes;");
+    }
     describe_series(&b);
     bool ok = describe_keys(n, &b, size);
     ls_text_copy(out, size, b.text);
@@ -140,6 +143,11 @@ enum ls_rc ls_setup_needs_describe(struct ls_ctl_node *n, char *out, size_t size
 }
 
 /* ---- the joiner ---- */
+
+bool ls_setup_needs_log_key(const struct ls_enrol_answer *a)
+{
+    return strstr(a->needs, ";log-key=") != NULL;
+}
 
 static enum ls_ctl_exit check_series(const char *theirs)
 {

@@ -3,7 +3,8 @@
  *
  * The description has the form of provider options, and a joiner skips names that it does not know:
  * sst, the method; newest, the newest series among the nodes; page, innodb_page_size; site, the
- * primary site, if the votes were ever moved; keys, the key management plugin, if it is in use; and
+ * primary site, if the votes were ever moved; log-key, if the inviter encrypts its write-set log;
+ * keys, the key management plugin, if it is in use; and
  * for each key in use key.ID, a digest of it or "?". */
 #ifndef LS_CTL_HOST_JOIN_REQUIREMENTS_H
 #define LS_CTL_HOST_JOIN_REQUIREMENTS_H
@@ -17,6 +18,8 @@ enum ls_rc ls_setup_needs_describe(struct ls_ctl_node *n, char *out, size_t size
 
 /* Sets m's SST method. Prints why the result is not LS_CTL_OK. */
 enum ls_ctl_exit ls_setup_needs_check(const struct ls_enrol_answer *a, struct ls_setup_member *m);
+/* Whether an arbitrator must encrypt its log, which has the rows too. */
+bool ls_setup_needs_log_key(const struct ls_enrol_answer *a);
 /* Prints what follows if this server is of a newer series than the inviter. */
 void ls_setup_needs_show_plan(const struct ls_enrol_answer *a);
 

@@ -3,6 +3,7 @@
 
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/host/enrol.h"
+#include "plugin/ctl/host/join_requirements.h"
 #include "plugin/ctl/host/option_edits.h"
 #include "plugin/ctl/host/service.h"
 #include "plugin/ctl/host/tls_renewal.h"
@@ -10,14 +11,11 @@
 #include "wsrep/os/clock.h"
 #include "wsrep/os/listen.h"
 
-#include <string.h>
-
 #define POLL_US 300000
 #define JOIN_US 120000000
 #define STEADY_US 8000000 /* one that the cluster refuses listens until it hears that */
 
-/* Its log has the rows too, so it gets a key if the cluster's tables have one. */
-static char *settings_text(const struct ls_setup_member *m, const struct ls_enrol_answer *answer)
+static char *settings_text(const struct ls_setup_member *m, const char *peers, bool encrypts)
 {
     const char *site = ls_setup_options.site;
 
@@ -25,9 +23,9 @@ static char *settings_text(const struct ls_setup_member *m, const struct ls_enro
         LS_SETUP_GARB_HEADING
         "GALERA_NODES=\"%s\"\nGALERA_GROUP=\"%s\"\nGALERA_NAME=\"%s\"\n"
         "GALERA_OPTIONS=\"base_host=%s;base_port=%u;%s%s%s%s" LS_SETUP_GARB_TLS_OPTIONS "\"\n",
-        answer->peers, m->cluster, m->name, m->address.host, m->address.port,
+        peers, m->cluster, m->name, m->address.host, m->address.port,
         site != NULL ? "node.site=" : "", site != NULL ? site : "", site != NULL ? ";" : "",
-        strstr(answer->needs, ";keys=") != NULL ? LS_SETUP_GARB_LOG_OPTION : "");
+        encrypts ? LS_SETUP_GARB_LOG_OPTION : "");
 }
 
 static enum ls_ctl_exit check_unused(void)
@@ -104,17 +102,17 @@ static enum ls_ctl_exit finish(const struct ls_invitation *in, const struct ls_s
 }
 
 static enum ls_rc write_files(const struct ls_setup_ca *ca, const struct ls_setup_member *m,
-                              const struct ls_enrol_answer *answer, struct ls_error *err)
+                              const char *peers, bool encrypts, struct ls_error *err)
 {
-    LS_AUTO char *settings = settings_text(m, answer);
+    LS_AUTO char *settings = settings_text(m, peers, encrypts);
 
     LS_TRY(ls_setup_tls_create(ca, LS_SETUP_GARB_TLS_DIR, NULL, m->name, m->address.host, err));
     return ls_local_arbitrator_write(settings, err);
 }
 
-static void show_plan(const struct ls_setup_member *m, const struct ls_enrol_answer *answer)
+static void show_plan(const struct ls_setup_member *m, const char *peers, bool encrypts)
 {
-    LS_AUTO char *settings = settings_text(m, answer);
+    LS_AUTO char *settings = settings_text(m, peers, encrypts);
 
     ls_ctl_say(LS_CTL_BOLD, "Joining cluster %s as the arbitrator %s at %s:", m->cluster, m->name,
                ls_setup_address(&m->address).text);
@@ -140,14 +138,15 @@ static enum ls_ctl_exit begin(const struct ls_invitation *in, struct ls_setup_ca
         code = ls_setup_check_port(m.address.port, "Give --address with another port");
     }
     code = code != LS_CTL_OK ? code : ls_setup_enrol_check(in, ca, &m, answer);
+    const bool encrypts = ls_setup_needs_log_key(answer); /* the next answer lacks that */
     if (code == LS_CTL_OK) {
-        show_plan(&m, answer);
+        show_plan(&m, answer->peers, encrypts);
     }
     if (code == LS_CTL_OK && ls_setup_go_ahead(&code)) {
         enum ls_rc rc = ls_setup_enrol_redeem(in, ca, &m, answer, &err);
 
         rc = rc != LS_OK ? rc : ls_local_arbitrator_forget(&m, &err);
-        rc = rc != LS_OK ? rc : write_files(ca, &m, answer, &err);
+        rc = rc != LS_OK ? rc : write_files(ca, &m, answer->peers, encrypts, &err);
         code = rc != LS_OK ? ls_setup_failed(&err) : finish(in, ca, &m);
     }
     return code;
