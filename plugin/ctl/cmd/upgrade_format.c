@@ -2,6 +2,7 @@
 #include "gcomm/core/config.h"
 #include "gcomm/core/engine_policy.h"
 #include "plugin/ctl/cli/output.h"
+#include "plugin/ctl/cluster/check.h"
 #include "plugin/ctl/cluster/cluster.h"
 #include "plugin/ctl/cluster/facts.h"
 #include "plugin/ctl/cluster/members.h"
@@ -152,6 +153,24 @@ static enum ls_ctl_exit prepare_engines(struct ls_ctl_node *n, const json_t *tab
     return code;
 }
 
+/* Such a node would not start again. One that cannot be asked has the warning in its error log. */
+static enum ls_ctl_exit check_log_keys(void)
+{
+    LS_AUTO_BY(ls_ctl_cluster_close) struct ls_ctl_cluster c = {0};
+
+    (void)ls_ctl_cluster_open(&c);
+    LS_EACH_NODE (n, &c) {
+        if (n->mysql != NULL && ls_doctor_lacks_log_key(n)) {
+            return ls_ctl_fail(LS_CTL_REFUSED,
+                               "%s can encrypt tables, but its write-set log has no key, and it "
+                               "would not start in the new format. Set log.key_file or "
+                               "log.encrypt=no there, also in its option file",
+                               n->name);
+        }
+    }
+    return LS_CTL_OK;
+}
+
 static enum ls_ctl_exit raise_to(struct ls_ctl_node *n, int64_t format, json_t *unchecked)
 {
     const char *obstacle = ls_ctl_status(n, "lockstep_format_obstacle");
@@ -167,6 +186,7 @@ static enum ls_ctl_exit raise_to(struct ls_ctl_node *n, int64_t format, json_t *
             "connected and run a release that supports it",
             obstacle);
     }
+    LS_TRY(check_log_keys());
     ls_ctl_say(LS_CTL_PLAIN, "The cluster format is %s. Format %" PRId64 " enables %s.",
                ls_ctl_status(n, "lockstep_format"), format,
                ls_ctl_status(n, "lockstep_format_enables"));

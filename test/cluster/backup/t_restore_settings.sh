@@ -18,6 +18,7 @@ server-id=7
 innodb-encrypt-tables=ON
 innodb-default-encryption-key-id=2
 max-join-size=1000000"
+node_options log.encrypt=no
 must cluster_start 2
 state() {
     sql "$1" "USE t; SELECT * FROM times; SELECT * FROM words WHERE MATCH (w) AGAINST ('x'); SELECT id, HEX(v) FROM told;
