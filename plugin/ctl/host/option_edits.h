@@ -24,7 +24,7 @@ struct ls_option_edit {
     int line;
     char *name;
     char *value;          /* the new one; NULL: the line is only commented out */
-    const char *added[2]; /* further lines behind it, or NULL */
+    const char *added[3]; /* further lines behind it, or NULL */
     bool kept;            /* the line itself stays as it is */
 };
 

@@ -2,6 +2,7 @@
 # change together, the last one that was stopped is bootstrapped.
 . "$(dirname "$0")/lib.sh"
 profile_without log_key "both providers get the same options, and Galera refuses this one"
+profile_without encryption "that needs a key for the log, or an option that Galera refuses too"
 without_read_wait
 test_begin
 galera=/usr/lib/galera/libgalera_smm.so

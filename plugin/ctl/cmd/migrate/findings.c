@@ -235,10 +235,9 @@ static void check_to_lockstep(struct report *r, const struct ls_ctl_node *first)
             version);
     }
     if (ls_doctor_can_encrypt_tables(n)) {
-        add(r, WARNING,
-            "This server can encrypt tables, so it starts with Lockstep only if "
-            "wsrep_provider_options has log.key_file or log.encrypt=no. Add one while it is "
-            "stopped, before `migrate switch`");
+        add(r, NOTE,
+            "This server can encrypt tables, so `migrate switch` creates a key for the write-set "
+            "log, beside the option file");
     }
     if (json_array_size(replicas) > 0) {
         add(r, NOTE, "An asynchronous replica always runs with innodb_flush_log_at_trx_commit=1");

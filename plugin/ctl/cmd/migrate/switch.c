@@ -4,6 +4,7 @@
 #include "plugin/ctl/cli/option_file.h"
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/cli/server_paths.h"
+#include "plugin/ctl/cmd/migrate/log_key.h"
 #include "plugin/ctl/cmd/migrate/plan.h"
 #include "plugin/ctl/cmd/migrate/removed_settings.h"
 #include "plugin/ctl/cmd/migrate/stopped.h"
@@ -69,6 +70,7 @@ struct job {
     enum ls_migrate_fate fate;
     enum ls_provider_tune tune;
     struct ls_option_edits edits;
+    struct ls_migrate_log_key log_key;
     json_t *stale; /* paths to remove */
 };
 
@@ -393,6 +395,7 @@ static enum ls_ctl_exit change(const struct job *job)
     if (rc == LS_OK && job->target == LS_CTL_GALERA) {
         rc = cancel_invitations(&err);
     }
+    rc = rc != LS_OK ? rc : ls_migrate_log_key_create(&job->log_key, &err);
     if (rc == LS_OK) {
         rc = ls_option_edits_apply(&job->edits, &err);
     }
@@ -434,6 +437,9 @@ static enum ls_ctl_exit switch_node(struct job *job, const struct ls_gtid *wante
     }
     ls_provider_edits_find(&job->edits, job->target, library,
                            job->target == LS_CTL_LOCKSTEP && !keeps_fence(job), job->tune);
+    if (job->target == LS_CTL_LOCKSTEP) {
+        job->log_key = ls_migrate_log_key_plan(&job->edits);
+    }
     find_stale(job);
     print_plan(job);
     return ls_ctl_confirm(&code, "Switch this node to %s?", ls_migrate_name(job->target))
@@ -472,6 +478,7 @@ static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
     job.stale = json_array();
     enum ls_ctl_exit code = switch_node(&job, position_text != NULL ? &wanted : NULL);
     ls_option_edits_free(&job.edits);
+    ls_migrate_log_key_free(&job.log_key);
     json_decref(job.stale);
     free(job.grastate_path);
     free(job.state_dir);
