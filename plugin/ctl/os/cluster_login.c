@@ -6,12 +6,8 @@
 #include "wsrep/os/file.h"
 #include "wsrep/os/tls_keys.h"
 
-/* ma_pvio.h expects these of its reader. */
-#define HAVE_TLS
-typedef unsigned char uchar;
-#include <ma_pvio.h>
-
 #include <errmsg.h>
+#include <ma_pvio.h>
 #include <mysql/plugin_auth.h>
 #include <openssl/err.h>
 #include <pthread.h>
@@ -29,6 +25,13 @@ struct authentication_plugin {
     MYSQL_CLIENT_PLUGIN_HEADER
     int (*authenticate_user)(MYSQL_PLUGIN_VIO *vio, MYSQL *mysql);
     void *hash_password;
+};
+
+/* The beginning of a MARIADB_TLS, as in ma_tls.h, which needs a header that 3.4 does not install.
+ */
+struct tls_session {
+    void *unused[2];
+    const SSL *ssl;
 };
 
 static _Thread_local struct {
@@ -80,7 +83,7 @@ static enum ls_rc check_chain(const SSL *ssl, const struct ls_key_lines *lines,
 
 static enum ls_rc check_server(const MYSQL *mysql, struct ls_error *err)
 {
-    const MARIADB_TLS *tls = mysql->net.pvio->ctls;
+    const struct tls_session *tls = mysql->net.pvio->ctls;
     char *text = NULL;
     size_t size;
 
