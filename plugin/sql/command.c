@@ -64,6 +64,30 @@ bool ls_command_takes_settings(const struct ls_statement *st)
            (st->verb == LS_VERB_CREATE && st->target == LS_ON_SEQUENCE);
 }
 
+/* The last clause of a kind counts. */
+static bool has_last(struct ls_lexer s, const char *clause, const char *values)
+{
+    bool has = false;
+
+    while (ls_lexer_seek_outer(&s, clause)) {
+        ls_lexer_next(&s);
+        (void)ls_lexer_skip(&s, "=");
+        has = ls_lexer_is(&s, values);
+    }
+    return has;
+}
+
+bool ls_command_may_copy_online(const struct ls_statement *st)
+{
+    return ls_command_of(st) == LS_COMMAND_ALTER_TABLE && !only_switches_keys(st) &&
+           !ls_lexer_is(&st->body,
+                        "ADD PARTITION|DROP PARTITION|TRUNCATE PARTITION|COALESCE PARTITION|"
+                        "REORGANIZE PARTITION|REBUILD PARTITION|EXCHANGE PARTITION|"
+                        "CONVERT PARTITION|CONVERT TABLE") &&
+           !has_last(st->body, "LOCK", "SHARED|EXCLUSIVE") &&
+           !has_last(st->body, "ALGORITHM", "INPLACE|NOCOPY|INSTANT");
+}
+
 bool ls_command_names_own_account(const struct ls_sql_text *text)
 {
     struct ls_lexer s = ls_lexer_begin(text);

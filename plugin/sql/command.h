@@ -13,6 +13,10 @@ enum ls_command ls_command_of(const struct ls_statement *st);
  * replicate. ENABLE KEYS and DISABLE KEYS, which a dump sends under LOCK TABLES, do not. */
 bool ls_command_takes_settings(const struct ls_statement *st);
 
+/* Whether the server may carry it out by a copy that lets writers in. False for an ALTER TABLE that
+ * names a lock or an algorithm which excludes that, or that manages partitions. */
+bool ls_command_may_copy_online(const struct ls_statement *st);
+
 /* Whether it is an account statement with CURRENT_USER or CURRENT_ROLE. */
 bool ls_command_names_own_account(const struct ls_sql_text *text);
 /* Whether it is SET PASSWORD without FOR. */

@@ -3,6 +3,7 @@
 
 #include "plugin/provider/mariadb/server/abi/server.h"
 #include "plugin/provider/mariadb/server/locks/backup_lock.h"
+#include "plugin/provider/mariadb/server/session/public_session.h"
 #include "plugin/provider/node/node.h"
 
 #include "wsrep/base/logger.h"
@@ -11,15 +12,34 @@
 #define POLL_US 10000
 
 static _Thread_local void *held;
+static _Atomic int64_t donation_seqno; /* the last one that was ordered before it */
+
+void ls_backup_hold_note_donation(int64_t seqno)
+{
+    atomic_store(&donation_seqno, seqno);
+}
+
+static bool lasts_for_donation(struct ls_provider *p)
+{
+    return atomic_load(&p->state.donations) > 0 && ls_backup_lock_is_unreadable();
+}
 
 bool ls_backup_hold_applies(struct ls_provider *p)
 {
-    return atomic_load(&p->state.donations) > 0 && ls_backup_lock_is_needed();
+    return atomic_load(&p->state.donations) > 0 &&
+           (ls_backup_lock_is_needed() || ls_backup_lock_is_unreadable());
 }
 
 bool ls_backup_hold_unordered(struct ls_provider *p)
 {
-    while (ls_backup_hold_applies(p) && (held = ls_backup_lock_try()) == NULL) {
+    if (lasts_for_donation(p) && !ls_public_session_holds_no_lock()) {
+        return !ls_server_fail_statement(
+            "Refused, and no node has changed. This node is sending an SST, whose backup could "
+            "wait "
+            "for this statement. Repeat it afterwards, or use another node");
+    }
+    while (ls_backup_hold_applies(p) &&
+           (ls_backup_lock_is_unreadable() || (held = ls_backup_lock_try()) == NULL)) {
         if (ls_server_is_killed()) {
             return false;
         }
@@ -41,8 +61,13 @@ static bool is_awaited_by_pause(struct ls_provider *p)
 
 /* The check before the lock spares the backup under wsrep_mode=BF_ABORT_MARIABACKUP. The one after
  * it decides: from then on the backup cannot reach BLOCK_DDL. */
-static bool try_hold(struct ls_provider *p)
+static bool try_hold(struct ls_provider *p, int64_t seqno)
 {
+    /* The donation waits for earlier seqnos, and its backup for a client's locks. */
+    if (ls_backup_lock_is_unreadable()) {
+        return seqno <= atomic_load(&donation_seqno) || is_awaited_by_pause(p) ||
+               (ls_public_session() != NULL && !ls_public_session_holds_no_lock());
+    }
     if (ls_backup_lock_blocks_ddl()) {
         return false;
     }
@@ -56,7 +81,7 @@ static bool try_hold(struct ls_provider *p)
 
 void ls_backup_hold_ordered(struct ls_provider *p, int64_t seqno)
 {
-    if (held != NULL || !ls_backup_hold_applies(p) || try_hold(p)) {
+    if (held != NULL || !ls_backup_hold_applies(p) || try_hold(p, seqno)) {
         return;
     }
     int64_t since_us = ls_clock_us();
@@ -66,7 +91,7 @@ void ls_backup_hold_ordered(struct ls_provider *p, int64_t seqno)
     ls_server_wait_begin();
     do {
         ls_thread_sleep(POLL_US);
-    } while (ls_backup_hold_applies(p) && !try_hold(p));
+    } while (ls_backup_hold_applies(p) && !try_hold(p, seqno));
     ls_server_wait_end();
     ls_info("Held back the DDL statement with seqno %lld for %.1f s", (long long)seqno,
             (double)(ls_clock_us() - since_us) / 1e6);

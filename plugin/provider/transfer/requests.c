@@ -1,6 +1,7 @@
 /* Chooses donors and tracks which node donates to which, identically on all members. */
 #include "plugin/provider/transfer/requests.h"
 
+#include "plugin/provider/node/backup_hold.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/state.h"
 #include "plugin/provider/transfer/context.h"
@@ -278,6 +279,7 @@ void ls_requests_deliver(struct ls_provider *p, const struct ls_entry *e)
         note_answer(p, e->index, rc, &choice);
     }
     if (chosen) {
+        ls_backup_hold_note_donation(atomic_load(&p->delivered_seqno));
         p->state.donations++;
         ls_state_shift(p, LS_PHASE_ON_CHOSEN);
     }

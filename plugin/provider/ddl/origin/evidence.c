@@ -12,7 +12,6 @@
 #include "plugin/provider/mariadb/server/session/public_session.h"
 #include "plugin/provider/mariadb/server/session/session.h"
 #include "plugin/provider/node/node.h"
-#include "plugin/server/constants.h"
 
 #include "wsrep/base/alloc.h"
 
@@ -147,7 +146,7 @@ struct ls_ddl_ending ls_evidence_after(struct ls_provider *p, const struct ls_lo
     }
     e.refused = refusal == LS_REFUSAL_SESSION ||
                 (held && (refusal == LS_REFUSAL_METHOD || has_failed_with_secret(p, t, e.error) ||
-                          (t->facts.has_only_text && e.error == LS_ER_STATEMENT_TIMEOUT) ||
+                          (t->facts.has_only_text && e.killed) ||
                           (e.error != 0 && has_failed_locally(p, t, e.error))));
     if (ls_refusal_is_of_function_body(e.error) && ls_accounts_may_have_changed()) {
         e.refused = false; /* OR REPLACE has dropped the old function, and does so on all nodes */

@@ -1,6 +1,7 @@
 /* See unknown_session.h. */
 #include "plugin/provider/ddl/origin/unknown_session.h"
 
+#include "plugin/provider/ddl/origin/divergence.h"
 #include "plugin/provider/mariadb/formats/rewrite.h"
 #include "plugin/provider/mariadb/server/abi/server.h"
 #include "plugin/provider/mariadb/server/checks/refuse.h"
@@ -24,6 +25,20 @@ static bool writes_other_engine(const wsrep_key_t *keys, size_t count)
            (frm.traits & LS_TRAIT_INNODB) == 0;
 }
 
+/* MariaDB 11.2 has brought both the online copy and that variable. The copy keeps the rows that a
+ * partitioned table's writers roll back. */
+static bool may_copy_partitions_online(const struct ls_statement *st, const wsrep_key_t *keys,
+                                       size_t count)
+{
+    struct ls_table_name n;
+    struct ls_frm frm;
+
+    return ls_public_session_value("character_set_collations") != NULL && count > 0 &&
+           ls_command_may_copy_online(st) &&
+           ls_refuse_name_of(ls_divergence_table_key(keys, count), &n) &&
+           ls_frm_read(n.db, n.table, 0, &frm) && frm.has_innodb_partitions;
+}
+
 static const char *find_reason(const struct ls_public_session *s, const struct ls_rewrite_query *q,
                                const wsrep_key_t *keys, size_t count)
 {
@@ -40,6 +55,9 @@ static const char *find_reason(const struct ls_public_session *s, const struct l
     }
     if (ls_command_takes_settings(&st) && ls_server_holds_table_locks()) {
         return "cannot read the settings of a session that holds LOCK TABLES. UNLOCK TABLES first";
+    }
+    if (may_copy_partitions_online(&st, keys, count)) {
+        return "cannot keep writers out of a partitioned table that is copied. Add LOCK=SHARED";
     }
     if (ls_command_takes_settings(&st) && ls_own_session_known() && s->variable_count == 0 &&
         s->error == 0) {

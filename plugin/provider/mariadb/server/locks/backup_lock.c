@@ -1,6 +1,7 @@
 /* Takes and reads locks in the server's BACKUP namespace. */
 #include "plugin/provider/mariadb/server/locks/backup_lock.h"
 
+#include "plugin/provider/mariadb/server/abi/server.h"
 #include "plugin/provider/mariadb/server/abi/structs.h"
 #include "plugin/provider/mariadb/server/abi/symbols.h"
 #include "plugin/server/constants.h"
@@ -18,6 +19,12 @@ bool ls_backup_lock_is_needed(void)
     }
     const char *method = *s->sst_method;
     return method != NULL && strcmp(method, "mariabackup") == 0 && s->current() != NULL;
+}
+
+bool ls_backup_lock_is_unreadable(void)
+{
+    return strcmp(ls_server_sst_method(), "mariabackup") == 0 && ls_server_connection() != NULL &&
+           !ls_backup_lock_is_needed();
 }
 
 static int note_blocker(void *lock, void *found, bool granted)

@@ -7,6 +7,8 @@
 /* Whether the server, as a donor, leaves the provider running during BACKUP STAGE. It does with
  * wsrep_sst_method=mariabackup. False also if it lacks a symbol for the calls below. */
 bool ls_backup_lock_is_needed(void);
+/* Whether it does, and lacks such a symbol, as without patches. */
+bool ls_backup_lock_is_unreadable(void);
 /* Whether a backup has reached BLOCK_DDL or BLOCK_COMMIT. */
 bool ls_backup_lock_blocks_ddl(void);
 /* Whether this thread's connection has a lock that BLOCK_DDL waits for. False also if the server

@@ -20,7 +20,7 @@
 
 /* The queries read alike in every sql_mode, and their results in every character set. */
 static const char identity[] = "SET STATEMENT wsrep_sync_wait = 0 FOR "
-                               "SELECT CAST(CONVERT(CONNECTION_ID() USING latin1) AS BINARY), "
+                               "SELECT CAST(CONVERT(@@wsrep_on + 0 USING latin1) AS BINARY), "
                                "CAST(CONVERT(@@max_statement_time USING latin1) AS BINARY) LIMIT 1";
 /* Not every series has each of these. */
 static const char variables[] =
@@ -36,9 +36,9 @@ static _Thread_local bool is_open;
 
 /* A nested statement closes the session's tables and releases its locks when it ends. The server
  * has neither when it orders one of these. */
-static bool may_be_queried(const struct ls_statement *st)
+static bool holds_nothing(const struct ls_statement *st)
 {
-    if (ls_symbols.sql == NULL || ls_server_holds_table_locks()) {
+    if (ls_server_holds_table_locks()) {
         return false;
     }
     switch (st->target) {
@@ -55,11 +55,22 @@ static bool may_be_queried(const struct ls_statement *st)
     }
 }
 
-/* The SQL service makes a session of its own if this one has locked a table. */
+bool ls_public_session_holds_no_lock(void)
+{
+    size_t len = 0;
+    char *text = ls_client_text(&len);
+    const struct ls_statement st = ls_statement_of(text != NULL ? text : "", len);
+    const bool is_free = holds_nothing(&st);
+
+    free(text);
+    return is_free;
+}
+
+/* The SQL service makes a session of its own, without wsrep_on, if this one has locked a table. */
 static void take_identity(void *ctx, const struct ls_own_row *row)
 {
     if (row->count == 2 && row->values[0] != NULL && row->values[1] != NULL) {
-        session.was_queried = strtoul(row->values[0], NULL, 10) == ls_server_connection_id();
+        session.was_queried = strtoul(row->values[0], NULL, 10) != 0;
         session.has_time_limit = strtod(row->values[1], NULL) > 0;
     }
 }
@@ -157,7 +168,7 @@ void ls_public_session_begin(const wsrep_key_t *keys, size_t count, wsrep_buf_t 
                        ? ls_symbols.charset(q.session.client, 0)
                        : NULL};
     session.text.str = ls_client_text(&session.text.length);
-    if (may_be_queried(&st)) {
+    if (ls_symbols.sql != NULL && holds_nothing(&st)) {
         query(&st, keys, count);
     }
     is_open = true;

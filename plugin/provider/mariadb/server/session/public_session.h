@@ -28,6 +28,9 @@ struct ls_public_session {
     size_t temporary_count;
 };
 
+/* Whether the session is known to hold no lock, when the server passes its statement. */
+bool ls_public_session_holds_no_lock(void);
+
 /* Reads the session, before its statement is ordered. */
 void ls_public_session_begin(const wsrep_key_t *keys, size_t count, wsrep_buf_t events);
 void ls_public_session_end(void);
