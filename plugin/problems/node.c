@@ -264,6 +264,7 @@ void ls_problems_of_node(struct ls_problems *p, const struct ls_facts *f)
         ls_problems_detail(p, "the disk of the write-set log is nearly full. Free some space");
     }
     if (ls_facts_is(f, "lockstep_write_obstacle", LS_NEEDS_BINLOG) ||
+        ls_facts_is(f, "lockstep_write_obstacle", LS_NEEDS_GUARD) ||
         ls_facts_is(f, "lockstep_write_obstacle", LS_NEEDS_NO_RETRY)) {
         ls_problems_add(p, LS_LEVEL_ERROR, LS_PROBLEM_READ_ONLY, f->node, "takes no writes");
         ls_problems_detail(p, "%s",

@@ -6,6 +6,7 @@
 
 #define LS_NEEDS_BINLOG "log_bin"
 #define LS_NEEDS_NO_RETRY "wsrep_retry_autocommit"
+#define LS_NEEDS_GUARD "lockstep_guard" /* the audit plugin */
 
 /* The name of a binary log that is on only for that reason. */
 #define LS_NEEDED_BINLOG_NAME "lockstep-bin"
@@ -18,6 +19,11 @@
 /* Returns why that setting is needed, and what to do. */
 static inline const char *ls_needed_setting_advice(const char *name)
 {
+    if (strcmp(name, LS_NEEDS_GUARD) == 0) {
+        return "without patches it needs the plugin lockstep_guard, which it cannot load. Put this "
+               "release's lockstep_status.so into the server's plugin_dir. If that is not enough, "
+               "restart it with this line under [mysqld]: plugin_load_add=lockstep_status";
+    }
     return strcmp(name, LS_NEEDS_NO_RETRY) == 0
                ? "without patches, a repeated statement can store other values. Restart it with "
                  "this line under [mysqld]: wsrep_retry_autocommit=0"

@@ -163,3 +163,20 @@ int status_announce_health_port(unsigned port)
 {
     return ask(LOCKSTEP_HEALTH_PORT_SYMBOL, use_health_port, &port);
 }
+
+static int use_guard(void *fn, void *ctx)
+{
+    lockstep_guard_fn begin = NULL;
+
+    memcpy(&begin, &fn, sizeof(fn));
+    *(const struct lockstep_guard **)ctx = begin();
+    return *(const struct lockstep_guard **)ctx != NULL ? 0 : -1;
+}
+
+const struct lockstep_guard *status_begin_guard(void)
+{
+    const struct lockstep_guard *guard = NULL;
+
+    (void)ask(LOCKSTEP_GUARD_SYMBOL, use_guard, (void *)&guard);
+    return guard;
+}

@@ -4,6 +4,7 @@
 #define LS_STATUS_PROVIDER_H
 
 #include "plugin/provider/stats/export.h"
+#include "plugin/records/guard_events.h"
 
 /* As lockstep_status_fn and lockstep_variables_fn; -1 also while no provider of ours is loaded. */
 int status_each_value(void (*fn)(void *ctx, const char *name, const char *value), void *ctx);
@@ -18,5 +19,7 @@ int status_announce_health_port(unsigned port);
 /* Tells the provider that a proxy has checked /writer. Also passes the proxies' addresses on, as
  * lockstep_proxies_fn. */
 int status_note_proxy_check(const char *addresses);
+/* As lockstep_guard_fn; NULL also while no provider of ours is loaded. */
+const struct lockstep_guard *status_begin_guard(void);
 
 #endif

@@ -1,6 +1,7 @@
 /* SHOW STATUS LIKE 'lockstep%': what the provider in this server knows beyond Galera's variables.
  */
 #include "plugin/status/endpoint.h"
+#include "plugin/status/guard.h"
 #include "plugin/status/provider.h"
 #include "plugin/status/reader.h"
 #include "plugin/status/symbols.h"
@@ -209,4 +210,19 @@ maria_declare_plugin(lockstep_status){
     settings,
     LS_VERSION,
     MariaDB_PLUGIN_MATURITY_STABLE, /* or a server with plugin_maturity=stable would refuse it */
-} maria_declare_plugin_end;
+},
+    {
+        MYSQL_AUDIT_PLUGIN,
+        &guard_info,
+        "lockstep_guard",
+        "Lockstep project",
+        "Lets Lockstep without patches refuse writes that would stay on one node",
+        PLUGIN_LICENSE_GPL,
+        guard_start,
+        guard_stop,
+        LS_VERSION_MAJOR << 8 | LS_VERSION_MINOR,
+        NULL,
+        NULL,
+        LS_VERSION,
+        MariaDB_PLUGIN_MATURITY_STABLE,
+    } maria_declare_plugin_end;

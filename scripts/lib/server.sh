@@ -149,11 +149,24 @@ init_settings() {
     sed -E "/^(#|$omitted)/d; s/_/-/g" "$LS_ROOT/scripts/lib/init.cnf"
 }
 
-# Prints what init adds for a server without patches. LS_NO_BINLOG=yes leaves that out.
+# Prints a plugin directory as the package leaves it: the server's plugins, and this build's.
+installed_plugins() {
+    local dir=$LS_WORK/installed-plugins own
+    own=$(dirname "$PROVIDER")/lockstep_status.so
+    grep -qs lockstep_guard "$own" || own=$LS_ROOT/build/lockstep_status.so
+    if [ ! -d "$dir" ]; then
+        mkdir -m 755 "$dir" && ln -s /usr/lib/mysql/plugin/* "$dir/"
+        install -m 644 "$own" "$dir/"
+    fi
+    echo "$dir"
+}
+
+# Prints what init adds for a server without patches, which also needs the status plugin's file. LS_NO_BINLOG=yes leaves the former out.
 unpatched_settings() {
     local mode=${LOCKSTEP_SERVER_PATCHES:-auto}
     [[ ! $NODE_OPTIONS =~ server\.patches=(yes|no) ]] || mode=${BASH_REMATCH[1]}
     [[ $mode != auto || $(mariadbd --version) =~ Ver\ (10\.11|11\.8)\. ]] || mode=no
+    [[ $mode != no ]] || echo "plugin-dir=$(installed_plugins)"
     [[ $mode != no || -n ${LS_NO_BINLOG:-} ]] || sed '/^#/d; s/_/-/g' "$LS_ROOT/scripts/lib/unpatched.cnf"
 }
 

@@ -67,6 +67,8 @@ max_binlog_size = 100M
 {{- end }}
 innodb_flush_log_at_trx_commit = 1
 wsrep_retry_autocommit = 0
+maximum_wsrep_retry_autocommit = 0
+maximum_wsrep_OSU_method = TOI
 {{- end }}
 {{- /* The last line counts, so the names of values.yaml come before a user's other spelling of them. */}}
 {{- range $name := keys $settings | sortAlpha | concat (list "innodb_buffer_pool_size" "wsrep_slave_threads") | uniq }}

@@ -79,5 +79,7 @@ bool ls_unpatched_add_settings(struct ls_ctl_buf *b)
         ls_ctl_buf_add(b, LINE, "innodb_flush_log_at_trx_commit", "1");
     }
     ls_ctl_buf_add(b, LINE, LS_NEEDS_NO_RETRY, "0");
+    ls_ctl_buf_add(b, LINE, "maximum_" LS_NEEDS_NO_RETRY, "0");
+    ls_ctl_buf_add(b, LINE, "maximum_wsrep_OSU_method", "TOI"); /* any account could choose RSU */
     return true;
 }

@@ -11,6 +11,7 @@
 #include "plugin/provider/mariadb/server/checks/logged_statements.h"
 #include "plugin/provider/mariadb/server/durability/async_replica.h"
 #include "plugin/provider/mariadb/server/schema/table_traits.h"
+#include "plugin/provider/mariadb/server/session/session.h"
 #include "plugin/provider/node/fills.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/replica.h"
@@ -209,6 +210,32 @@ static void compare_with_others(struct ls_provider *p, const struct reading *r)
                            (trx->may_repeat_ids && !ls_generated_ids_began_after_switch(trx->id));
 }
 
+/* Without patches the provider sees neither which rows InnoDB takes back, nor a statement's exact
+ * time, by which a cascade dates the versions that it writes (cascade_times.h). */
+static const char *find_unseen_difference(const struct reading *r)
+{
+    const struct ls_writes *w = r->writes;
+    uint32_t microseconds;
+
+    if (r->trx->may_lack_rows) {
+        return "Rolled back, and no node has changed. A statement has failed while unique_checks "
+               "and "
+               "foreign_key_checks were off, so InnoDB may have taken back earlier rows. Repeat "
+               "the "
+               "transaction with unique_checks=1";
+    }
+    for (const struct ls_named_table *t = w->tables; w->has_cascades && t != NULL; t = t->next) {
+        if (t->has_rows && (t->traits.links.reached & LS_TRAIT_VERSIONED) != 0 &&
+            !ls_session_microseconds(&microseconds)) {
+            return "Rolled back, and no node has changed. Without patches (server.patches), each "
+                   "node would date a cascade into a system-versioned table differently. Change "
+                   "its "
+                   "rows first, and then their parent";
+        }
+    }
+    return NULL;
+}
+
 static void read_node(struct ls_provider *p, struct ls_objections *o)
 {
     if (o->difference != NULL) {
@@ -247,6 +274,7 @@ struct ls_writes ls_writes_read(struct ls_provider *p, struct ls_trx *trx, uint3
     }
     if (ls_server_has_tables()) {
         compare_with_others(p, &r);
+        o->applier_fault = o->applier_fault != NULL ? o->applier_fault : find_unseen_difference(&r);
     }
     read_node(p, o);
     return w;

@@ -6,12 +6,14 @@
 #include "plugin/provider/mariadb/server/abi/server.h"
 #include "plugin/provider/mariadb/server/abi/symbols.h"
 #include "plugin/provider/mariadb/server/session/session.h"
+#include "plugin/provider/mariadb/server/sql/guard_plugin.h"
 #include "plugin/provider/mariadb/server/sql/local_sql.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/records/needed_settings.h"
 
 #include "wsrep/base/logger.h"
 
+#include <stdatomic.h>
 #include <stdio.h>
 
 #define TEXT_SIZE 512 /* the server cuts an error there */
@@ -35,6 +37,9 @@ const char *ls_restrictions_missing_setting(void)
 {
     if (lacks(LS_FOR_ROLLBACK) && !ls_server_has_binlog()) {
         return LS_NEEDS_BINLOG;
+    }
+    if (ls_guard_plugin_is_missing()) {
+        return LS_NEEDS_GUARD;
     }
     return !ls_own_session_known() && repeats_statements() ? LS_NEEDS_NO_RETRY : NULL;
 }
@@ -84,8 +89,20 @@ static bool set_global(const char *statement)
     return ls_local_sql_ask(statement, LS_HURRIED, NULL, NULL) == 0;
 }
 
+/* LOAD DATA in another format has no keys, and would not reach the provider. */
+static void force_rows(void)
+{
+    static atomic_bool is_forced;
+
+    if (lacks(LS_FOR_KEYS) && ls_own_session_known() && !atomic_load(&is_forced)) {
+        atomic_store(&is_forced, set_global("SET GLOBAL wsrep_forced_binlog_format = ROW"));
+    }
+}
+
 void ls_restrictions_enforce(struct ls_provider *p)
 {
+    ls_guard_plugin_load();
+    force_rows();
     if (repeats_statements() && set_global("SET GLOBAL wsrep_retry_autocommit = 0")) {
         ls_info("wsrep_retry_autocommit is 0 now, because this node runs without patches "
                 "(server.patches): a repeated statement could store other values");

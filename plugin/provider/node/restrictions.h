@@ -29,7 +29,8 @@ bool ls_restrictions_permit_streams(struct ls_provider *p);
 
 /* Logs a missing setting. Call it once, when the storage engines are up. */
 void ls_restrictions_report(struct ls_provider *p);
-/* Sets the global variables that this node depends on. It waits for SQL if one differs. */
+/* Loads the audit plugin, and sets the global variables that this node needs. It waits for SQL if
+ * there is something to do. */
 void ls_restrictions_enforce(struct ls_provider *p);
 
 #endif

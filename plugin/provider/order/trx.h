@@ -119,6 +119,7 @@ struct ls_trx {
     int64_t fence_seen;
     bool lost_fragments;  /* a TOI statement has aborted it, so the server has removed them */
     bool has_met_replica; /* this node was one when the server passed events, which are left out */
+    bool may_lack_rows;   /* InnoDB may have taken back rows whose events stay (client/guard.h) */
     enum ls_rc append_rc; /* the first failure to add a key or data to `builder` */
     uint32_t flags;       /* enum ls_ws_flag, as sent */
     struct ls_ws_builder *builder;

@@ -32,8 +32,8 @@ expect "each table's definition was read" eval "! any_log_says 'Cannot read (the
 
 must sql 1 "CREATE TABLE t.texts (i INT PRIMARY KEY, u TEXT); INSERT INTO t.texts VALUES (1, '')"
 as_text() { sql 1 "SET binlog_format = STATEMENT; UPDATE t.texts SET u = $1" 2>&1; }
-expect "a repeatable statement is replicated as text" as_text "'a'"
-expect "another is refused with the reason" grep -q "^ERROR 1180 .*whose result depends on" <<<"$(as_text "UUID()")"
+expect "a session's binlog_format does not count" as_text "UUID()"
+expect "  so the nodes get its rows" tables_equal "1 2 3" t.texts
 
 must sql 1 "CREATE SEQUENCE t.s INCREMENT BY 0"
 for default in "UUID()" "RAND()" "NEXTVAL(t.s)"; do

@@ -17,7 +17,7 @@ must is_value "$advice"
 for i in 1 2; do NODE_CNF=$advice must node_configure $i; done
 expect "and starts with the setting that it names" node_start 1 --wsrep-new-cluster
 must sql 1 "CREATE DATABASE first; CREATE TABLE first.t (i INT PRIMARY KEY)"
-for _ in 1 2; do
+for _ in 1 2 3; do
     advice+=$'\n'$(sql 1 "INSERT INTO first.t VALUES (1)" 2>&1 | sed -n 's/.*takes no writes.* under \[mysqld\]: //p' | tr ' ' '\n')
     must node_stop 1
     for i in 1 2; do NODE_CNF=$advice must node_configure $i; done

@@ -13,6 +13,7 @@
 #include "plugin/provider/node/fatal.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/records/facts.h"
+#include "plugin/records/step.h"
 
 #include "wsrep/base/logger.h"
 #include "wsrep/os/clock.h"
@@ -74,6 +75,18 @@ static void notice(void *ctx, const struct ls_table_name *table, bool ordered)
         local.noticed = true;
         local.open = ls_replacements_open(p, table, !d.known || d.first_exists,
                                           ls_definitions_fingerprint(&d));
+    }
+}
+
+/* The old table's definition is gone, so it is taken to differ from whatever comes. */
+void ls_client_replace_follow(struct ls_provider *p, const struct ls_table_name *table,
+                              bool ordered, bool has_dropped)
+{
+    if (ordered) {
+        ls_replacements_supersede(p, table);
+    } else if (!local.noticed) {
+        local.noticed = true;
+        local.open = ls_replacements_open(p, table, has_dropped, LS_FINGERPRINT_NONE);
     }
 }
 
@@ -158,6 +171,11 @@ static void fails_early(void *ctx)
     if (r != NULL) {
         end_uncommitted(ctx, r, (struct ls_replace_ending){.failed = true, .locked = true});
     }
+}
+
+void ls_client_replace_fails_early(struct ls_provider *p)
+{
+    fails_early(p);
 }
 
 const struct ls_table_name *ls_client_replace_table(void)

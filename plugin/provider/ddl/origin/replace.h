@@ -12,6 +12,13 @@ struct ls_table_name;
 void ls_client_replace_init(struct ls_provider *p, void (*release)(struct ls_provider *p));
 void ls_client_replace_destroy(struct ls_provider *p);
 
+/* For a node without patches (client/guard.h). Such a statement has just dropped this table, or has
+ * created it. ordered: it is applied, replayed or TOI. */
+void ls_client_replace_follow(struct ls_provider *p, const struct ls_table_name *table,
+                              bool ordered, bool has_dropped);
+/* Likewise: a CREATE TABLE fails outside a transaction, and still holds its locks. */
+void ls_client_replace_fails_early(struct ls_provider *p);
+
 /* The table that this thread's statement replaces, or NULL. An empty name stands for any. */
 const struct ls_table_name *ls_client_replace_table(void);
 

@@ -76,6 +76,23 @@ bool ls_table_fence_refuses_commit(struct ls_provider *p, struct ls_trx *trx, bo
     return trx->fenced;
 }
 
+bool ls_table_fence_holds(struct ls_provider *p, const char *db, const char *table)
+{
+    struct ls_open_change *c = &p->change;
+    const char *its_db, *its_table;
+    size_t first = 0;
+
+    if (!atomic_load(&c->open)) {
+        return false;
+    }
+    ls_mutex_lock(&c->lock);
+    const bool holds = c->begin.fenced &&
+                       ls_change_next_table(&c->begin, &first, &its_db, &its_table) &&
+                       strcmp(its_db, db) == 0 && strcmp(its_table, table) == 0;
+    ls_mutex_unlock(&c->lock);
+    return holds;
+}
+
 static bool is_part(const wsrep_key_t *key, size_t i, const char *name)
 {
     return strnlen(key->key_parts[i].ptr, key->key_parts[i].len) == strlen(name) &&

@@ -30,4 +30,7 @@ int64_t ls_table_fence_limit_seen(struct ls_provider *p, const struct ls_trx *tr
 /* How long the client of a released transaction should wait before it tries again. */
 int64_t ls_table_fence_pause_us(const struct ls_trx *trx);
 
+/* Whether a fenced change of this table is open. */
+bool ls_table_fence_holds(struct ls_provider *p, const char *db, const char *table);
+
 #endif

@@ -46,12 +46,16 @@ static const char *const public_symbols[] = {
     "thd_get_error_number",
     "thd_get_thread_id",
     "thd_kill_level",
+    "thd_sql_command",
     "thd_test_options",
     "thd_tx_isolation",
     "thd_wait_begin",
     "thd_wait_end",
+    "wsrep_on",
     "wsrep_thd_LOCK",
     "wsrep_thd_UNLOCK",
+    "wsrep_thd_is_local",
+    "wsrep_thd_transaction_id",
     "wsrep_thd_transaction_state_str",
 };
 

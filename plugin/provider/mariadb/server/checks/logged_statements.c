@@ -119,6 +119,9 @@ static const char *check_dml(struct review *r, const struct ls_sql_text *text, c
                             ls_symbols.isolation(r->t->session) < LS_ISO_REPEATABLE_READ)) {
         return "rows that READ COMMITTED does not lock";
     }
+    if (!ls_table_locks_known()) {
+        return "tables that a node without patches cannot list";
+    }
     if (r->locked == NULL) {
         ls_table_locks_each_of(r->t->session, add_locked, r);
     }

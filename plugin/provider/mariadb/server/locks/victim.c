@@ -49,7 +49,10 @@ void ls_victim_find_layout(void)
     void *connection = ls_server_connection();
 
     if (connection == NULL || ls_symbols.lock == NULL || ls_symbols.unlock == NULL ||
-        ls_symbols.transaction_id == NULL || atomic_exchange(&searched, true)) {
+        ls_symbols.transaction_id == NULL ||
+        !ls_patches_permit(LS_FOR_REPLACE | LS_FOR_STREAMS | LS_FOR_ROLLBACK |
+                           LS_FOR_TRANSPARENT) ||
+        atomic_exchange(&searched, true)) {
         return;
     }
     holder_word = find_holder_word(connection);

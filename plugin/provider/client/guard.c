@@ -1,0 +1,300 @@
+/* See guard.h. */
+#include "plugin/provider/client/guard.h"
+
+#include "plugin/provider/client/context.h"
+#include "plugin/provider/ddl/origin/replace.h"
+#include "plugin/provider/ddl/origin/table_fence.h"
+#include "plugin/provider/ddl/table_facts.h"
+#include "plugin/provider/mariadb/server/abi/server.h"
+#include "plugin/provider/mariadb/server/checks/lock_faults.h"
+#include "plugin/provider/mariadb/server/schema/frm_file.h"
+#include "plugin/provider/mariadb/server/schema/table_traits.h"
+#include "plugin/provider/mariadb/server/session/client_text.h"
+#include "plugin/provider/mariadb/server/session/guarded_session.h"
+#include "plugin/provider/mariadb/server/sql/guard_plugin.h"
+#include "plugin/provider/node/node.h"
+#include "plugin/provider/node/replica.h"
+#include "plugin/provider/order/trx.h"
+#include "plugin/provider/transparent/engine_choice.h"
+#include "plugin/records/guard_events.h"
+#include "plugin/sql/command.h"
+#include "plugin/sql/engines.h"
+#include "plugin/sql/local_writes.h"
+
+#include "wsrep/base/text.h"
+
+#include <stdatomic.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define CANNOT "Refused. Without patches (server.patches), this node cannot replicate "
+#define IN_TWO_STEPS "Create the table first, and fill it with INSERT ... SELECT"
+
+static const char unkeyed[] = CANNOT
+    "CREATE TABLE ... SELECT for a table that is partitioned or not in InnoDB. " IN_TWO_STEPS;
+static const char writes_others[] =
+    CANNOT "a CREATE TABLE ... SELECT that locks another table for writing. " IN_TWO_STEPS;
+static const char fenced[] = "Refused, and no node has changed. lockstepctl alter is copying the "
+                             "table. Try again when it has ended; see lockstepctl status";
+
+static struct ls_provider *_Atomic served;
+/* The table that this thread has created last, outside the cluster's order. */
+static _Thread_local struct ls_table_name created;
+
+struct statement {
+    char *memory; /* for free() */
+    struct ls_sql_text text;
+    struct ls_statement head;
+};
+
+static struct statement read_statement(void)
+{
+    struct statement s = {0};
+
+    s.memory = ls_client_text(&s.text.len);
+    s.text.at = s.memory != NULL ? s.memory : "";
+    s.head = ls_statement_of(s.text.at, s.text.len);
+    return s;
+}
+
+static struct ls_table_name name_of(const char *db, const char *table)
+{
+    struct ls_table_name n;
+
+    ls_text_copy(n.db, sizeof(n.db), db);
+    ls_text_copy(n.table, sizeof(n.table), table);
+    return n;
+}
+
+/* 0: it has no .frm file, as the tables of performance_schema. */
+static uint32_t traits_of(const char *db, const char *table)
+{
+    struct ls_table_traits traits;
+    struct ls_key_shape shape;
+
+    return ls_table_traits_get_index((struct ls_piece){db, strlen(db)},
+                                     (struct ls_piece){table, strlen(table)}, 0, &traits, &shape)
+               ? traits.has
+               : 0;
+}
+
+/* ---- writes outside InnoDB ---- */
+
+/* A .frm file shows only the server's own storage engines. */
+static bool keeps_rows(const struct ls_table_name *n)
+{
+    char engine[LS_ENGINE_NAME_SIZE];
+    struct ls_frm frm;
+
+    if (!ls_frm_read(n->db, n->table, 0, &frm) || (frm.traits & LS_TRAIT_INNODB) != 0) {
+        return false;
+    }
+    if (frm.has_no_rollback) {
+        return true;
+    }
+    ls_table_facts_engine(n, engine);
+    return ls_local_write_engine_keeps_rows(engine);
+}
+
+/* REPAIR and its like lock a table for writing, and change no row. */
+static bool refuses_local_write(const struct ls_table_name *n)
+{
+    char text[LS_LOCAL_WRITE_TEXT_SIZE];
+
+    if (!ls_local_write_is_refused(n->db, n->table, true) || !keeps_rows(n)) {
+        return false;
+    }
+    const struct statement s = read_statement();
+    const enum ls_command command = ls_command_of(&s.head);
+    const bool by_dml = command == LS_COMMAND_ROWS || ls_server_holds_table_locks();
+    free(s.memory);
+    if (command == LS_COMMAND_MAINTAIN || !ls_local_write_is_refused(n->db, n->table, by_dml)) {
+        return false;
+    }
+    ls_local_write_word(n->db, n->table, LS_LOCAL_WRITE_ROWS, text);
+    ls_guarded_session_stop(text);
+    return true;
+}
+
+/* ---- CREATE TABLE ... SELECT ---- */
+
+/* The server gives such a statement its key only if the table's handler is InnoDB's own, and does
+ * not replicate a transaction without keys. */
+static bool gets_key(const struct ls_table_name *n)
+{
+    struct ls_frm frm;
+
+    return ls_frm_read(n->db, n->table, 0, &frm) && (frm.traits & LS_TRAIT_INNODB) != 0 &&
+           !frm.has_innodb_partitions;
+}
+
+static void check_creation(const struct ls_table_name *n, uint32_t traits)
+{
+    if (strcmp(n->db, created.db) == 0 && strcmp(n->table, created.table) == 0) {
+        created.table[0] = '\0';
+        if (!gets_key(n)) {
+            ls_guarded_session_stop(unkeyed);
+        }
+    } else if ((traits & LS_TRAIT_INNODB) != 0 && (traits & LS_TRAIT_SEQUENCE) == 0) {
+        const struct statement s = read_statement();
+
+        if (!s.head.temporary) {
+            ls_guarded_session_stop(writes_others);
+        }
+        free(s.memory);
+    }
+}
+
+static bool asks_for_unkeyed(const struct statement *s)
+{
+    struct ls_lexer at = s->head.body;
+    char *converted = ls_engines_convert(&s->text, "").text;
+    const bool is_other = converted != NULL;
+
+    free(converted);
+    ls_lexer_seek_outer(&at, "PARTITION BY|SELECT");
+    return is_other || ls_lexer_is(&at, "PARTITION BY");
+}
+
+/* The tables of the SELECT are locked before the old table is dropped. So a replacement that would
+ * be refused later can keep it. */
+static void check_replacement(struct ls_provider *p)
+{
+    const struct statement s = read_statement();
+
+    if (ls_statement_replaces_table(s.text.at, s.text.len)) {
+        if (ls_replica_refuses_write(p)) {
+            ls_guarded_session_stop(NULL);
+        } else if (asks_for_unkeyed(&s)) {
+            ls_guarded_session_stop(unkeyed);
+        }
+    }
+    free(s.memory);
+}
+
+/* ---- the events ---- */
+
+/* MariaDB 11 keeps the rolled-back rows of a partitioned table that it copies online, and the fence
+ * would roll each write back. */
+static bool meets_online_copy(struct ls_provider *p, const char *db, const char *table)
+{
+    struct ls_frm frm;
+
+    return ls_table_fence_holds(p, db, table) && ls_frm_read(db, table, 0, &frm) &&
+           frm.has_innodb_partitions;
+}
+
+static void locks(const char *user, const char *db, const char *table, bool writes)
+{
+    struct ls_provider *p = atomic_load(&served);
+    const bool creates = ls_guarded_session_creates_table();
+
+    if (p == NULL || (!writes && !creates) || !ls_guarded_session_is_client(user) ||
+        ls_server_is_killed()) {
+        return;
+    }
+    if (creates) {
+        check_replacement(p);
+    }
+    if (!writes || ls_server_is_killed()) {
+        return;
+    }
+    const uint32_t traits = traits_of(db, table);
+    const char *fault =
+        meets_online_copy(p, db, table) ? fenced : ls_lock_faults_of_write(db, table, traits);
+    if (fault != NULL) {
+        ls_guarded_session_stop(fault);
+        return;
+    }
+    if ((traits & LS_TRAIT_INNODB) != 0 && !creates) {
+        return;
+    }
+    const struct ls_table_name n = name_of(db, table);
+    if (!(ls_engine_choice_refuses_writes() && refuses_local_write(&n)) && creates) {
+        check_creation(&n, traits);
+    }
+}
+
+static void follow_replacement(const char *db, const char *table, bool has_dropped)
+{
+    struct ls_provider *p = atomic_load(&served);
+    const bool is_ordered = ls_guarded_session_is_ordered();
+
+    if (p == NULL || !ls_guarded_session_follows_replacements() ||
+        !ls_guarded_session_creates_table() || !(is_ordered || ls_guarded_session_is_client(""))) {
+        return;
+    }
+    const struct statement s = read_statement();
+    if (ls_statement_replaces_table(s.text.at, s.text.len)) {
+        const struct ls_table_name n = name_of(db, table);
+
+        ls_client_replace_follow(p, &n, is_ordered, has_dropped);
+    }
+    free(s.memory);
+}
+
+static void has_created(const char *db, const char *table)
+{
+    if (ls_guarded_session_is_client("")) {
+        created = name_of(db, table);
+    }
+    follow_replacement(db, table, false);
+}
+
+static void has_dropped(const char *db, const char *table)
+{
+    follow_replacement(db, table, true);
+}
+
+static void alters(void)
+{
+    const char *fault = ls_guarded_session_is_client("") ? ls_lock_faults_of_alter() : NULL;
+
+    if (fault != NULL) {
+        ls_guarded_session_stop(fault);
+    }
+}
+
+static void fails(void)
+{
+    struct ls_provider *p = atomic_load(&served);
+    uint64_t id = 0;
+
+    if (p == NULL) {
+        return;
+    }
+    if (!ls_guarded_session_transaction(&id)) {
+        if (ls_guarded_session_follows_replacements() && ls_guarded_session_creates_table()) {
+            ls_client_replace_fails_early(p);
+        }
+    } else if (ls_guarded_session_may_undo_earlier_rows()) {
+        struct ls_trx *trx = ls_trx_find(&p->client->trxs, id);
+
+        if (trx != NULL) {
+            trx->may_lack_rows = true;
+        }
+    }
+}
+
+static void ends(void)
+{
+    ls_guard_plugin_note(false);
+}
+
+const struct lockstep_guard *lockstep_guard_v1(void)
+{
+    static const struct lockstep_guard guard = {locks,  has_created, has_dropped,
+                                                alters, fails,       ends};
+
+    if (!ls_guard_plugin_is_needed()) {
+        return NULL;
+    }
+    ls_guard_plugin_note(true);
+    return &guard;
+}
+
+void ls_guard_serve(struct ls_provider *p)
+{
+    atomic_store(&served, p);
+}

@@ -1,0 +1,20 @@
+/* Does with the events of the server's audit interface what a node with patches does in its hooks
+ * (plugin/records/guard_events.h):
+ *
+ * - It refuses a write outside InnoDB when the statement locks its table. So it also refuses LOCK
+ *   TABLES ... WRITE, FOR UPDATE, and a trigger that would not have written.
+ * - It refuses the writes of mariadb/server/checks/lock_faults.h.
+ * - It refuses a CREATE TABLE ... SELECT that the server would not replicate, or whose writes to
+ *   other tables would outlast its failure.
+ * - It notes a statement that fails while both checks are off (mariadb/hooks/failed_statement.h).
+ *   Its transaction cannot commit.
+ * - It follows CREATE OR REPLACE TABLE ... SELECT (rule 42), but only after the server's drop. */
+#ifndef LS_PROVIDER_CLIENT_GUARD_H
+#define LS_PROVIDER_CLIENT_GUARD_H
+
+struct ls_provider;
+
+/* Takes the events for this provider. NULL ends that; the server has ended its connections. */
+void ls_guard_serve(struct ls_provider *p);
+
+#endif

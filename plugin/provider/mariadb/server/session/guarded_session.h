@@ -1,0 +1,26 @@
+/* What client/guard.c asks about the connection of this thread, with public functions only. */
+#ifndef LS_PROVIDER_MARIADB_SERVER_SESSION_GUARDED_SESSION_H
+#define LS_PROVIDER_MARIADB_SERVER_SESSION_GUARDED_SESSION_H
+
+#include <stdbool.h>
+#include <stdint.h>
+
+/* Whether its writes should be replicated as rows. That excludes TOI statements, appliers,
+ * wsrep_on=OFF and the provider's own sessions. user: the name that the server gives it. */
+bool ls_guarded_session_is_client(const char *user);
+/* Whether it applies or replays a write-set, or executes a TOI statement. */
+bool ls_guarded_session_is_ordered(void);
+/* Whether its innermost statement is CREATE TABLE. */
+bool ls_guarded_session_creates_table(void);
+/* Gets the id of its wsrep transaction. False: it has none. */
+bool ls_guarded_session_transaction(uint64_t *id);
+/* Whether a failed statement of that transaction may take earlier rows back unnoticed. */
+bool ls_guarded_session_may_undo_earlier_rows(void);
+/* False if the hooks notice CREATE OR REPLACE TABLE on this node. */
+bool ls_guarded_session_follows_replacements(void);
+
+/* Gives its statement error 1180 with this text, unless that is NULL, and kills the query. The
+ * server ignores an error while it locks tables, but not a KILL. */
+void ls_guarded_session_stop(const char *reason);
+
+#endif

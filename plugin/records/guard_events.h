@@ -1,0 +1,30 @@
+/* What the audit plugin of plugin/status and the provider in the same server agree on. The plugin
+ * finds the function by its name, and may be of another release. */
+#ifndef LS_RECORDS_GUARD_EVENTS_H
+#define LS_RECORDS_GUARD_EVENTS_H
+
+#include <stdbool.h>
+
+#define LOCKSTEP_GUARD_SYMBOL "lockstep_guard_v1"
+
+/* The functions are called on the thread of the connection. They stay valid, because the provider
+ * is never unloaded. */
+struct lockstep_guard {
+    /* A permanent table was locked, at the start of a statement or by LOCK TABLES. */
+    void (*locks)(const char *user, const char *db, const char *table, bool writes);
+    void (*has_created)(const char *db, const char *table);
+    void (*has_dropped)(const char *db, const char *table);
+    /* An ALTER TABLE begins its work. */
+    void (*alters)(void);
+    /* The connection raises an error. */
+    void (*fails)(void);
+    /* The plugin passes no more events. */
+    void (*ends)(void);
+};
+
+/* Returns the functions for a plugin that is starting, or NULL if this node needs no events. */
+typedef const struct lockstep_guard *(*lockstep_guard_fn)(void);
+
+__attribute__((visibility("default"))) const struct lockstep_guard *lockstep_guard_v1(void);
+
+#endif

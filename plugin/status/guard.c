@@ -1,0 +1,63 @@
+/* See guard.h. */
+#include "plugin/status/guard.h"
+
+#include "plugin/status/provider.h"
+
+#include <my_global.h>
+#include <mysql/plugin_audit.h>
+
+/* The server refuses an empty mask. No event has this class. */
+#define NO_EVENTS (1UL << (MYSQL_AUDIT_TABLE_CLASS - 1))
+
+static const struct lockstep_guard *provider;
+
+static void pass_table(const struct mysql_event_table *e)
+{
+    if (e->event_subclass == MYSQL_AUDIT_TABLE_LOCK) {
+        provider->locks(e->user != NULL ? e->user : "", e->database.str, e->table.str,
+                        !e->read_only);
+    } else if (e->event_subclass == MYSQL_AUDIT_TABLE_CREATE) {
+        provider->has_created(e->database.str, e->table.str);
+    } else if (e->event_subclass == MYSQL_AUDIT_TABLE_DROP) {
+        provider->has_dropped(e->database.str, e->table.str);
+    } else if (e->event_subclass == MYSQL_AUDIT_TABLE_ALTER) {
+        provider->alters();
+    }
+}
+
+/* A connection passes each of its events to all the audit plugins that it uses. */
+static void notify(MYSQL_THD thd, unsigned class, const void *event)
+{
+    if (provider == NULL || thd == NULL) {
+        return;
+    }
+    if (class == MYSQL_AUDIT_TABLE_CLASS) {
+        pass_table(event);
+    } else if (class == MYSQL_AUDIT_GENERAL_CLASS &&
+               ((const struct mysql_event_general *)event)->event_subclass ==
+                   MYSQL_AUDIT_GENERAL_ERROR) {
+        provider->fails();
+    }
+}
+
+struct st_mysql_audit guard_info = {MYSQL_AUDIT_INTERFACE_VERSION, NULL, notify, {NO_EVENTS}};
+
+/* The server reads the mask after this. */
+int guard_start(void *unused)
+{
+    (void)unused;
+    provider = status_begin_guard();
+    guard_info.class_mask[0] =
+        provider != NULL ? MYSQL_AUDIT_TABLE_CLASSMASK | MYSQL_AUDIT_GENERAL_CLASSMASK : NO_EVENTS;
+    return 0;
+}
+
+int guard_stop(void *unused)
+{
+    (void)unused;
+    if (provider != NULL) {
+        provider->ends();
+    }
+    provider = NULL;
+    return 0;
+}

@@ -1,0 +1,11 @@
+/* The audit plugin lockstep_guard, which passes a few of the server's events to a provider that
+ * runs without patches. With any other provider the server sends it none. */
+#ifndef LS_STATUS_GUARD_H
+#define LS_STATUS_GUARD_H
+
+extern struct st_mysql_audit guard_info;
+
+int guard_start(void *unused);
+int guard_stop(void *unused);
+
+#endif
