@@ -5,8 +5,7 @@ from pathlib import Path
 ROOT = Path(__file__).resolve().parents[2]
 DAY = 86400
 # Server variables that decide what a commit waits for, beside `flush`. Without a value, the variable is not set.
-SERVER_VARIABLES = {"sync_binlog": ["", "1"], "innodb_flush_log_at_timeout": ["", "", "", "2"],
-                    "binlog_ignore_db": ["", "", "", "", "", "unused"]}
+SERVER_VARIABLES = {"sync_binlog": ["", "1"], "innodb_flush_log_at_timeout": ["", "", "", "2"]}
 LOG_DISK = "/var/lib/wslog"  # where hosts.sh mounts a second disk
 
 # In seconds. They tell a hang from a slow machine, and measure nothing.

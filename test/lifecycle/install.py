@@ -73,7 +73,7 @@ def enrol(world, host):
     for name, setting in (("innodb_flush_log_at_trx_commit", "flush"), ("wsrep_sst_method", "sst")):
         host.must(f"sed -i 's/^{name}.*/{name} = {world.settings[setting]}/' {OPTIONS}/6*.cnf")
         host.sql(f"SET GLOBAL {name} = {world.settings[setting]}")
-    if world.settings["gcache.dir"] or world.settings["binlog_ignore_db"]:
+    if world.settings["gcache.dir"]:
         if ("lockstep_single_sync", "ON") in host.sql("SHOW STATUS LIKE 'lockstep_single_sync'"):
             raise Finding("model", f"{host.name} leaves out InnoDB's sync, although its log cannot replace that")
     if world.archive:

@@ -367,6 +367,28 @@ char *ls_ctl_server_setting(const char *name)
     return search.value;
 }
 
+const char *ls_ctl_server_filter(void)
+{
+    static const char *const names[] = {"binlog_do_db",
+                                        "binlog_ignore_db",
+                                        "replicate_do_db",
+                                        "replicate_ignore_db",
+                                        "replicate_do_table",
+                                        "replicate_ignore_table",
+                                        "replicate_wild_do_table",
+                                        "replicate_wild_ignore_table",
+                                        "replicate_rewrite_db"};
+
+    for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++) {
+        LS_AUTO char *value = ls_ctl_server_setting(names[i]);
+
+        if (value != NULL) {
+            return names[i];
+        }
+    }
+    return NULL;
+}
+
 char *ls_ctl_provider_setting(const char *name)
 {
     LS_AUTO char *variable = ls_ctl_format("wsrep-provider-%s", name);

@@ -38,6 +38,10 @@ bool ls_ctl_is_server_group(const char *group);
 void ls_ctl_server_override(const char *option);
 /* The server's setting, for free(); NULL if there is none. */
 char *ls_ctl_server_setting(const char *name);
+/* The name of a replication filter among those settings with which a node refuses to start, or
+ * NULL.
+ */
+const char *ls_ctl_server_filter(void);
 /* The same for one provider option, in wsrep_provider_options or a variable of MariaDB 11. */
 char *ls_ctl_provider_setting(const char *name);
 

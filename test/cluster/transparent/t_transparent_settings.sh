@@ -1,9 +1,8 @@
 # shellcheck shell=bash
-# cluster.transparent holds on servers with a filter of the binary log, and with another default storage engine.
+# cluster.transparent holds on servers with another default storage engine.
 # shellcheck source=test/cluster/events.sh
 . "$(dirname "$0")/events.sh"
 NODE_CNF+="
-binlog-ignore-db=mysql
 default-storage-engine=Aria"
 node_options "cluster.transparent=yes"
 other_engines convert

@@ -81,41 +81,21 @@ static void check_binary_log(struct ls_doctor *d, const struct ls_ctl_node *n)
     }
 }
 
-/* The server shows its filters only with a binary log. Without one they act on write-sets all the
- * same, and only the option files have them. */
+/* A node that runs has none, unless it is of an older release. */
 static void check_binlog_filter(struct ls_doctor *d)
 {
-    static const struct {
-        const char *option, *column;
-    } filters[] = {{"binlog_do_db", "Binlog_Do_DB"}, {"binlog_ignore_db", "Binlog_Ignore_DB"}};
+    const char *filter = ls_ctl_server_filter();
 
-    for (size_t i = 0; i < d->cluster->count; i++) {
-        struct ls_ctl_node *n = d->cluster->nodes[i];
+    for (size_t i = 0; filter != NULL && i < d->cluster->count; i++) {
+        const struct ls_ctl_node *n = d->cluster->nodes[i];
 
-        if (!ls_doctor_examines(n)) {
-            continue;
-        }
-        const bool has_binlog = ls_doctor_variable_is(n, "log_bin", "ON");
-        json_auto_t *rows = has_binlog ? ls_ctl_rows(n, "SHOW MASTER STATUS") : NULL;
-
-        if (has_binlog && rows == NULL) {
-            ls_doctor_report(d, n, LS_DOCTOR_NOTE,
-                             "Run doctor with an account that has BINLOG MONITOR.",
-                             "The filters of the binary log cannot be read: %s.", n->error);
-        }
-        for (size_t k = 0; k < sizeof(filters) / sizeof(filters[0]); k++) {
-            const char *shown = ls_ctl_json_get(json_array_get(rows, 0), filters[k].column);
-            LS_AUTO char *configured =
-                n->address[0] == '/' ? ls_ctl_server_setting(filters[k].option) : NULL;
-
-            if (shown[0] != '\0' || configured != NULL) {
-                ls_doctor_report(d, n, LS_DOCTOR_WARNING,
-                                 "Remove it from the option file, restart, and run `lockstepctl "
-                                 "verify`. Filter on the asynchronous replicas instead.",
-                                 "%s is set. Rows of the databases that it filters out stay on "
-                                 "their node, although their DDL is replicated.",
-                                 filters[k].option);
-            }
+        if (ls_doctor_examines(n) && n->address[0] == '/') {
+            ls_doctor_report(d, n, LS_DOCTOR_ERROR,
+                             "Remove it from the option file. Filter on the asynchronous replicas "
+                             "instead, or only the named connection to a source.",
+                             "%s is set. It would keep writes on one node, so the node refuses its "
+                             "next start.",
+                             filter);
         }
     }
 }

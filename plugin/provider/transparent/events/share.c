@@ -108,11 +108,3 @@ bool ls_events_forget(struct ls_provider *p, const struct ls_table_name *name, i
 
     return order(p, ls_event_table_delete(&cluster, name, seqno)) != LS_SEQNO_UNDEFINED;
 }
-
-bool ls_events_claim(struct ls_provider *p, const struct ls_event_facts *e, int64_t seqno,
-                     uint64_t token)
-{
-    const struct ls_uuid cluster = ls_events_cluster(p);
-
-    return order(p, ls_event_table_claim(&cluster, e, seqno, token)) != LS_SEQNO_UNDEFINED;
-}

@@ -22,15 +22,10 @@ unsigned ls_events_read(struct ls_provider *p, const struct ls_table_name *name,
 
 /* Puts an event's status into the table, which it creates if necessary.
  *
- * This and the next two functions wait until this node has applied the change, so the thread must
+ * This and the next function wait until this node has applied the change, so the thread must
  * hold no lock of the server. They return false if the change may not have been ordered. */
 bool ls_events_share(struct ls_provider *p, const struct ls_event_entry *entry);
 /* Deletes an event's row, unless that was changed or claimed after this seqno. */
 bool ls_events_forget(struct ls_provider *p, const struct ls_table_name *name, int64_t seqno);
-/* Orders a claim of the occurrence e->due, with the arguments of ls_event_table_claim(). It also
- * returns true if another worker's claim came first, so the caller must read the row and compare
- * the token. */
-bool ls_events_claim(struct ls_provider *p, const struct ls_event_facts *e, int64_t seqno,
-                     uint64_t token);
 
 #endif

@@ -76,9 +76,6 @@ static enum ls_job_verdict admit(const char *db, const char *event)
 /* Returns the server's error number; 0: none. */
 static unsigned send_claim(struct ls_provider *p, int64_t seqno, uint64_t token)
 {
-    if (!ls_server_replicates_all_rows()) {
-        return ls_events_claim(p, &admitted, seqno, token) ? 0 : LS_ER_LOCK_DEADLOCK;
-    }
     const struct ls_uuid cluster = ls_events_cluster(p);
     char *statement = ls_event_table_claim(&cluster, &admitted, seqno, token);
     char *transaction = ls_event_table_transaction(statement);

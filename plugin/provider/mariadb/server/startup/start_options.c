@@ -85,3 +85,35 @@ bool ls_start_option_is_on(const char *lines, const char *name)
     return ls_start_option_find(lines, name, value, sizeof(value)) && strcmp(value, "0") != 0 &&
            strcasecmp(value, "OFF") != 0 && strcasecmp(value, "FALSE") != 0;
 }
+
+/* The server takes any unambiguous beginning of a name. The appliers' connection is named wsrep. */
+static bool is_filter(const char *line)
+{
+    static const char *const beginnings[] = {"binlog-do",   "binlog-ig",   "replicate-do",
+                                             "replicate-i", "replicate-r", "replicate-w"};
+
+    if (!skip(&line, "--")) {
+        return false;
+    }
+    (void)skip(&line, "loose-");
+    (void)(skip(&line, "wsrep.") || skip(&line, "."));
+    (void)skip(&line, "loose-");
+    for (size_t i = 0; i < sizeof(beginnings) / sizeof(beginnings[0]); i++) {
+        if (skip(&line, beginnings[i])) {
+            return line[strcspn(line, ".=\n")] != '.';
+        }
+    }
+    return false;
+}
+
+bool ls_start_option_find_filter(const char *lines, char *out, size_t size)
+{
+    for (const char *line = lines; *line != '\0'; line += strspn(line, "\n")) {
+        if (is_filter(line)) {
+            snprintf(out, size, "%.*s", (int)strcspn(line + 2, "=\n"), line + 2);
+            return true;
+        }
+        line += strcspn(line, "\n");
+    }
+    return false;
+}

@@ -14,5 +14,8 @@ char *ls_start_options_of_command(void);
 bool ls_start_option_find(const char *lines, const char *name, char *out, size_t size);
 /* Whether the option is there, and is neither off nor 0. */
 bool ls_start_option_is_on(const char *lines, const char *name);
+/* Copies the name of the first option that filters the binary log, or the replication of every
+ * source and so the appliers too. False: there is none. */
+bool ls_start_option_find_filter(const char *lines, char *out, size_t size);
 
 #endif

@@ -1,0 +1,129 @@
+/* Reads the option files and the command line, because the server shows neither the filters of its
+ * appliers nor, without log_bin, those of its binary log. */
+#include "plugin/provider/mariadb/server/startup/local_settings.h"
+
+#include "plugin/provider/mariadb/server/abi/server.h"
+#include "plugin/provider/mariadb/server/abi/symbols.h"
+#include "plugin/provider/mariadb/server/startup/script_options.h"
+#include "plugin/provider/mariadb/server/startup/start_options.h"
+
+#include "plugin/sql/edit.h"
+#include "plugin/sql/init_script.h"
+#include "wsrep/base/alloc.h"
+#include "wsrep/base/logger.h"
+#include "wsrep/os/file.h"
+
+#include <limits.h>
+#include <stdint.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define NAME_SIZE 64
+#define BINLOG_ADVICE "Remove it, and filter on the asynchronous replicas instead"
+
+static enum ls_rc check_filters(const char *lines, struct ls_error *err)
+{
+    char name[NAME_SIZE];
+
+    if (!ls_start_option_find_filter(lines, name, sizeof(name))) {
+        return LS_OK;
+    }
+    if (strcasestr(name, "binlog") != NULL) {
+        return ls_error_set(err, LS_E_INVAL,
+                            "the filter %s would keep rows on this node. " BINLOG_ADVICE, name);
+    }
+    return ls_error_set(err, LS_E_INVAL,
+                        "the filter %s would also act on the writes of the other nodes. Remove it. "
+                        "To filter an asynchronous source, name its connection, and write that "
+                        "name and a dot before the option",
+                        name);
+}
+
+/* It quotes only the first word, because the rest may hold a password. */
+static enum ls_rc check_script(const char *option, const struct ls_sql_text *text,
+                               bool allows_programs, const char *advice, struct ls_error *err)
+{
+    const struct ls_lexer s = ls_init_script_find_write(text, allows_programs);
+    unsigned line = 1;
+
+    if (s.size == 0) {
+        return LS_OK;
+    }
+    for (const char *at = text->at; at < s.at; at++) {
+        line += *at == '\n';
+    }
+    return ls_error_set(err, LS_E_INVAL,
+                        "%s may write, by the %.*s in line %u, and the server would not replicate "
+                        "that. %s",
+                        option, s.size < NAME_SIZE && s.kind == LS_SQL_WORD ? (int)s.size : 1, s.at,
+                        line, advice);
+}
+
+/* The server itself fails on a file that it cannot read. */
+static enum ls_rc check_file(const char *lines, struct ls_error *err)
+{
+    char path[PATH_MAX], *text = NULL;
+    size_t len = 0;
+
+    if (!ls_start_option_find(lines, "init-file", path, sizeof(path)) ||
+        ls_file_read_small(path, SIZE_MAX / 2, &text, &len, NULL) != LS_OK) {
+        return LS_OK;
+    }
+    const enum ls_rc rc = check_script(
+        "init_file", &(struct ls_sql_text){text, len, 0}, false,
+        "Run such statements from a client. If they are meant for this node alone, put "
+        "SET wsrep_on=OFF; before them",
+        err);
+    free(text);
+    return rc;
+}
+
+static enum ls_rc check_login(const char *lines, struct ls_error *err)
+{
+    const size_t size = strlen(lines) + sizeof("OFF");
+    char *text = ls_alloc(size);
+    enum ls_rc rc = LS_OK;
+
+    if (ls_start_option_find(lines, "init-connect", text, size)) {
+        rc = check_script("init_connect", &(struct ls_sql_text){text, strlen(text), 0},
+                          ls_symbols_cover(LS_FOR_BUILD),
+                          "Remove that statement. To record logins, use the plugin server_audit",
+                          err);
+    }
+    free(text);
+    return rc;
+}
+
+enum ls_rc ls_local_settings_check(struct ls_error *err)
+{
+    struct ls_edit lines = {0};
+
+    if (!ls_server_has_tables()) {
+        return LS_OK;
+    }
+    char *command = ls_start_options_of_command();
+    char *files = ls_start_option_is_on(command, "no-defaults") ? ls_strdup("")
+                                                                : ls_script_options_in_files();
+    if (files == NULL || command == NULL) {
+        ls_warn(
+            "Cannot read this server's options with my_print_defaults. Make sure that they have "
+            "no replication filter, and no init_file or init_connect that writes");
+    }
+    const char *parts[] = {files != NULL ? files : "", "\n", command != NULL ? command : ""};
+    for (size_t i = 0; i < sizeof(parts) / sizeof(parts[0]); i++) {
+        ls_edit_append(&lines, parts[i], strlen(parts[i]));
+    }
+    enum ls_rc rc = check_filters(lines.text, err);
+    rc = rc == LS_OK ? check_file(lines.text, err) : rc;
+    rc = rc == LS_OK ? check_login(lines.text, err) : rc;
+    if (rc == LS_OK && ls_symbols.binlog_filter != NULL && ls_symbols.filters_no_db != NULL &&
+        !ls_server_replicates_all_rows()) {
+        rc = ls_error_set(
+            err, LS_E_INVAL,
+            "binlog_do_db or binlog_ignore_db would keep rows on this node. " BINLOG_ADVICE);
+    }
+    free(lines.text);
+    free(files);
+    free(command);
+    return rc;
+}
