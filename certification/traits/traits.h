@@ -24,6 +24,7 @@ enum ls_trait {
     LS_TRAIT_VIRTUAL_INDEX = 1 << 10, /* any index on a generated column that is not stored */
     LS_TRAIT_UNKNOWN = 1 << 11,       /* its definition cannot be read, or has something new */
     LS_TRAIT_SPATIAL = 1 << 12,       /* a SPATIAL index */
+    LS_TRAIT_STORED_COLUMN = 1 << 13, /* a generated one */
 };
 
 /* All zero describes a table of which nothing is known. */

@@ -117,6 +117,13 @@ void ls_events_session(const struct ls_binlog_event *e, struct ls_query_session 
         } else if (code == LS_QUERY_SQL_MODE) {
             out->sql_mode_at = ls_reader_left(&r) >= sizes[code] ? (size_t)(r.pos - e->bytes) : 0;
             out->sql_mode = ls_get_u64(&r);
+        } else if (code == LS_QUERY_OPTIONS) {
+            out->options_at = ls_reader_left(&r) >= sizes[code] ? (size_t)(r.pos - e->bytes) : 0;
+            (void)ls_get_u32(&r);
+        } else if (code == LS_EVENTS_OWN_SETTINGS) {
+            const size_t len = ls_get_u16(&r);
+            out->settings.data = ls_get_view(&r, len);
+            out->settings.len = r.failed ? 0 : len;
         } else if (code == LS_QUERY_COLLATIONS) {
             out->defaults_at = (size_t)(r.pos - e->bytes) - 1;
             out->has_defaults = true;

@@ -5,6 +5,7 @@
 
 #include "plugin/server/constants.h"
 #include "wsrep/base/cursor.h"
+#include "wsrep/base/hash.h"
 
 #include <stdbool.h>
 #include <stddef.h>
@@ -40,11 +41,17 @@ struct ls_query {
 /* False for another type of event, and for a corrupt one. */
 bool ls_events_query(const struct ls_binlog_event *e, struct ls_query *out);
 
+/* The code of a variable that only Lockstep writes: 16 bits of size, and a record of settings. A
+ * server stops at a code that it does not know, so this one comes last. */
+#define LS_EVENTS_OWN_SETTINGS 250
+
 /* What a query event says of its session, and only a replication thread adopts. */
 struct ls_query_session {
     uint16_t client, connection, server; /* collations; 0: not given */
     uint64_t sql_mode;
     size_t charsets_at, sql_mode_at; /* the offsets of those values in the event; 0: not given */
+    size_t options_at;               /* the same for the bits of the session's options */
+    struct ls_piece settings;        /* the value of LS_EVENTS_OWN_SETTINGS, in the event */
     size_t defaults_at; /* the offset of the next variable in the event, with its code */
     bool has_defaults;  /* character_set_collations, from MariaDB 11.2 on */
     uint8_t default_count;

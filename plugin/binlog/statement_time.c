@@ -6,8 +6,7 @@
 
 #define TEXT "SAVEPOINT `lockstep time`"
 
-/* Reads the next statement, which ends with *last. False: it has no row events. */
-static bool read_statement(struct ls_reader *r, struct ls_binlog_event *last)
+bool ls_statement_read(struct ls_reader *r, struct ls_binlog_event *last)
 {
     struct ls_rows rows;
 
@@ -45,7 +44,7 @@ bool ls_statement_times_insert(struct ls_piece events, const struct ls_statement
     size_t next = 0;
 
     for (size_t start = 0, end; start < events.len; start = end) {
-        const bool has_rows = read_statement(&r, &last);
+        const bool has_rows = ls_statement_read(&r, &last);
         const size_t first = next;
 
         end = (size_t)(r.pos - bytes);

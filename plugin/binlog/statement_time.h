@@ -8,6 +8,7 @@
 #ifndef LS_BINLOG_STATEMENT_TIME_H
 #define LS_BINLOG_STATEMENT_TIME_H
 
+#include "plugin/binlog/events.h"
 #include "wsrep/base/hash.h"
 
 #include <stdbool.h>
@@ -16,6 +17,9 @@ struct ls_statement_time {
     size_t at; /* an offset among the events of that statement, or that of its first one */
     uint32_t microseconds;
 };
+
+/* Reads the next statement, which ends with *last. False: it has no row events. */
+bool ls_statement_read(struct ls_reader *r, struct ls_binlog_event *last);
 
 /* Passes the events to `put` in pieces, with such a SAVEPOINT before each statement that has one of
  * the times. Their offsets rise. Returns false as soon as `put` does. */

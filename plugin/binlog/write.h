@@ -35,6 +35,14 @@ size_t ls_event_make_query(const struct ls_query_plan *q, uint8_t *out, size_t m
 size_t ls_event_make_timed_query(uint32_t time_s, uint32_t microseconds, uint32_t server_id,
                                  const char *text, uint8_t *out);
 
+/* Gives an event the time, the server and the flags of another one. */
+static inline void ls_event_follow(uint8_t *event, const uint8_t *other)
+{
+    memcpy(event, other, sizeof(uint32_t));
+    memcpy(event + LS_EVENT_SERVER_AT, other + LS_EVENT_SERVER_AT, sizeof(uint32_t));
+    memcpy(event + LS_EVENT_FLAGS_AT, other + LS_EVENT_FLAGS_AT, sizeof(uint16_t));
+}
+
 static inline uint32_t ls_event_get(const uint8_t *event, size_t at)
 {
     uint32_t value;

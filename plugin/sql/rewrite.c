@@ -25,19 +25,27 @@ static bool ends_settings(const struct ls_lexer *s)
     return s->kind == LS_SQL_END || (s->depth == 0 && ls_lexer_is(s, "FOR"));
 }
 
-static bool is_limit(struct ls_lexer name)
+/* The query event has the values of auto_increment_*, which the server resets for DDL. */
+static bool may_stay(struct ls_lexer name, const struct ls_sql_rewrite_session *session)
 {
     name = ls_lexer_bare(&name);
-    return ls_lexer_is(&name, "lock_wait_timeout|innodb_lock_wait_timeout|max_statement_time|"
-                              "max_session_mem_used|max_tmp_session_space_usage|"
-                              "tmp_disk_table_size|innodb_tmpdir");
+    if (ls_lexer_is(&name, "rand_seed1|rand_seed2")) {
+        return true; /* a replica adopts the seeds all the same (complete_alter.h) */
+    }
+    if (session->ignores_settings || session->sends_settings) {
+        return !session->ignores_settings &&
+               ls_lexer_is(&name, "insert_id|note_verbosity|sql_mode|sql_notes|timestamp");
+    }
+    return !ls_lexer_is(&name, "lock_wait_timeout|innodb_lock_wait_timeout|max_statement_time|"
+                               "max_session_mem_used|max_tmp_session_space_usage|"
+                               "tmp_disk_table_size|innodb_tmpdir|auto_increment_increment|"
+                               "auto_increment_offset");
 }
 
 /* Moves to the comma or the FOR behind "name = value". Returns whether that is to stay. */
-static bool pass_setting(struct ls_lexer *s, bool ignored)
+static bool pass_setting(struct ls_lexer *s, const struct ls_sql_rewrite_session *session)
 {
-    /* A replica adopts the seeds all the same (complete_alter.h). */
-    bool stays = ignored ? ls_lexer_is(s, "rand_seed1|rand_seed2") : !is_limit(*s);
+    bool stays = may_stay(*s, session);
 
     for (; !ends_settings(s) && !(s->depth == 0 && ls_lexer_is_mark(s, ',')); ls_lexer_next(s)) {
         stays = stays && s->depth == 0 && !ls_lexer_is_mark(s, '@') && !ls_lexer_is(s, "DEFAULT");
@@ -45,22 +53,22 @@ static bool pass_setting(struct ls_lexer *s, bool ignored)
     return stays;
 }
 
-static size_t count_staying(struct ls_lexer s, bool ignored)
+static size_t count_staying(struct ls_lexer s, const struct ls_sql_rewrite_session *session)
 {
-    size_t count = pass_setting(&s, ignored);
+    size_t count = pass_setting(&s, session);
 
     while (!ends_settings(&s)) {
         ls_lexer_next(&s);
-        count += pass_setting(&s, ignored);
+        count += pass_setting(&s, session);
     }
     return count;
 }
 
 /* From SET to behind FOR. */
 static void thin_settings(struct ls_edit *c, struct ls_lexer *s, const struct ls_lexer *first,
-                          bool ignored)
+                          const struct ls_sql_rewrite_session *session)
 {
-    size_t left = count_staying(*first, ignored);
+    size_t left = count_staying(*first, session);
 
     if (left == 0) {
         while (!ends_settings(s)) {
@@ -71,7 +79,7 @@ static void thin_settings(struct ls_edit *c, struct ls_lexer *s, const struct ls
     }
     for (*s = *first; !ends_settings(s);) {
         struct ls_lexer end = *s;
-        const bool stays = pass_setting(&end, ignored);
+        const bool stays = pass_setting(&end, session);
         while (!stays && s->at < end.at) {
             drop(c, s);
         }
@@ -88,7 +96,7 @@ static void thin_settings(struct ls_edit *c, struct ls_lexer *s, const struct ls
 
 /* An outer SET STATEMENT has no effect, but would have one if the inner one were left out. */
 static void reword_settings(struct ls_edit *c, const struct ls_sql_text *text,
-                            struct ls_lexer settings, bool ignored)
+                            struct ls_lexer settings, const struct ls_sql_rewrite_session *session)
 {
     const struct ls_sql_text outer = {text->at, (size_t)(settings.at - text->at), text->sql_mode};
     struct ls_lexer first = settings;
@@ -97,7 +105,7 @@ static void reword_settings(struct ls_edit *c, const struct ls_sql_text *text,
         drop(c, &s);
     }
     if (ls_lexer_skip(&first, "SET STATEMENT")) {
-        thin_settings(c, &settings, &first, ignored);
+        thin_settings(c, &settings, &first, session);
     }
 }
 
@@ -323,7 +331,7 @@ char *ls_sql_rewrite_text(const struct ls_sql_text *text,
     struct ls_statement st = ls_statement_parse(text);
     struct ls_edit c = {.upto = text->at};
 
-    reword_settings(&c, text, st.settings, session->ignores_settings);
+    reword_settings(&c, text, st.settings, session);
     if (ls_sql_is_on_accounts(text)) {
         name_owner_of_password(&c, st.at_verb, session->account);
         name_accounts(&c, &st.at_verb, session);

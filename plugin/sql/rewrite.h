@@ -10,13 +10,14 @@ struct ls_sql_rewrite_session {
     const char *account, *role;
     bool utf8_is_mb4;      /* by old_mode */
     bool ignores_settings; /* of SET STATEMENT, as the thread of an asynchronous replica does */
+    bool sends_settings;   /* the values in force travel beside the text */
 };
 
 /* A copy for free(), or NULL if nothing changes:
  * - NOWAIT and WAIT n are gone, and so are the limits in a SET STATEMENT. They would end the
  *   statement on the nodes where it has to wait, or takes longer.
- * - So is a setting there that the session has ignored, or whose value is no literal.
- *   session_settings.h sends the result of that instead.
+ * - So is a setting there that the session has ignored, that travels otherwise, or whose value is
+ * no literal. session_settings.h sends the value in force instead.
  * - CURRENT_USER and CURRENT_ROLE in an account statement are names.
  * - The character set utf8 of a table or database is utf8mb4 if the session takes it so. */
 char *ls_sql_rewrite_text(const struct ls_sql_text *text,

@@ -78,8 +78,8 @@ static void read_clauses(const uint8_t *data, size_t size)
     free(ls_clauses_add_first(&text, "FORCE", &len));
     free(ls_charsets_add_collations(&text, collations, 1, &len));
     free(ls_clauses_add_settings(&text, "a=1", &len));
-    free(ls_sql_rewrite_text(&text, &(struct ls_sql_rewrite_session){"`u`@`h`", "`r`", true, false},
-                             &len));
+    free(ls_sql_rewrite_text(
+        &text, &(struct ls_sql_rewrite_session){"`u`@`h`", "`r`", true, false, false}, &len));
     free(ls_sql_rewrite_default_role(&text, &len));
     free(ls_sql_rewrite_view(&text, &text, &len));
     free(ls_sql_rewrite_event(&text, &text, &len));

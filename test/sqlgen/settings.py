@@ -7,6 +7,8 @@ import random
 from collections.abc import Iterator
 from dataclasses import dataclass
 
+import pymysql
+
 from .case import ACCOUNT_PREFIX, BINLOG_RUN, DATABASE, PASSWORD, Case, Step
 from .cluster import Cluster
 from .load import DRAWN_GLOBALS
@@ -39,6 +41,7 @@ DEFAULTS = {"INT": ["WEEK(at)", "YEARWEEK(at)"], "DATETIME": ["CAST(TIME(at) AS 
             "VARCHAR(80)": ["MONTHNAME(at)", "HEX(AES_ENCRYPT(s, 'k'))", "CONCAT(s, NULL)"]}
 TYPES = ["DATE", "TIMESTAMP", "REAL", "BLOB", "CHAR(3) CHARSET utf8", "CHAR(3) CHARSET utf8mb4", "TIME(2)",
          "TEXT COMPRESSED"]
+STOP_TABLE = "CREATE TABLE stop (value VARCHAR(30) PRIMARY KEY)"
 COLUMNS = "id INT PRIMARY KEY, n INT, at TIMESTAMP NULL, s VARCHAR(40)"
 
 
@@ -46,10 +49,13 @@ COLUMNS = "id INT PRIMARY KEY, n INT, at TIMESTAMP NULL, s VARCHAR(40)"
 class Variable:
     name: str
     values: list[str]  # as SQL
+    is_for_statement: bool
 
 
 def values_of(name: str, kind: str, default: str | None, least: str | None, most: str | None,
               names: str | None) -> list[str]:
+    if name in TEXTS:
+        return [f"'{value}'" for value in TEXTS[name]]
     if kind == "BOOLEAN":
         return ["OFF" if default == "ON" else "ON"]
     if kind in ("ENUM", "SET"):
@@ -58,10 +64,24 @@ def values_of(name: str, kind: str, default: str | None, least: str | None, most
         return [f"'{flag}={state}'" for flag in (names or "").split(",") if flag != "default"
                 for state in ("on", "off")]
     if least is None or most is None:
-        return [f"'{value}'" for value in TEXTS.get(name, [])]
+        return []
     low, high, usual = (int(float(number or 0)) for number in (least, most, default))
     return [str(number) for number in sorted({low, low + 1, low + 7, 2 * usual} - {usual})
             if low <= number <= min(high, 1 << 26)]
+
+
+def is_accepted(connection: pymysql.Connection, sql: str) -> bool:
+    try:
+        query(connection, sql)
+    except pymysql.Error:
+        return False
+    return True
+
+
+def tried(connection: pymysql.Connection, name: str, values: list[str]) -> Variable:
+    """One value that the server refuses would fail a whole SET STATEMENT."""
+    good = [value for value in values if is_accepted(connection, f"SET {name} = {value}, {name} = DEFAULT")]
+    return Variable(name, good, bool(good) and is_accepted(connection, f"SET STATEMENT {name} = {good[0]} FOR DO 0"))
 
 
 @functools.cache
@@ -69,10 +89,13 @@ def variables() -> list[Variable]:
     """Asks a node of a cluster of its own, because a case is made before its cluster starts."""
     cluster = Cluster(None)
     try:
-        rows = query(cluster.provide(False)[0].connect(), VARIABLES)
+        with cluster.provide(False)[0].connect() as connection:
+            for sql in (f"CREATE DATABASE {DATABASE}", f"USE {DATABASE}", STOP_TABLE):
+                query(connection, sql)
+            found = [tried(connection, row[0], values_of(*row)) for row in query(connection, VARIABLES)
+                     if not row[0].startswith(UNDRAWN)]
     finally:
         cluster.end()
-    found = [Variable(row[0], values_of(*row)) for row in rows if not row[0].startswith(UNDRAWN)]
     return [variable for variable in found if variable.values]
 
 
@@ -105,9 +128,9 @@ def statements(rng: random.Random, t: str) -> Iterator[str]:
                       f"CREATE VIEW {t}_view AS SELECT CONCAT(s, NULL) c FROM model"])
 
 
-def draw(rng: random.Random, count: int) -> list[str]:
+def draw(rng: random.Random, count: int, for_statement: bool) -> list[str]:
     """A variable counts in proportion to its number of values, up to a limit, so that the modes get their turn."""
-    known = variables()
+    known = [variable for variable in variables() if variable.is_for_statement or not for_statement]
     drawn = rng.choices(known, [min(len(variable.values), 12) + 4 for variable in known], k=count)
     return list({variable.name: f"{variable.name} = {rng.choice(variable.values)}" for variable in drawn}.values())
 
@@ -119,18 +142,23 @@ def episode(rng: random.Random, number: int) -> Iterator[Step]:
     def step(sql: str, family: str, by: int = session) -> Step:
         return Step(by, sql, family, wait=True)
 
+    def set_global(value: str) -> Iterator[Step]:
+        """Nothing orders a SET GLOBAL against the DDL that its node is applying."""
+        yield step("SET STATEMENT wsrep_sync_wait = 15 FOR SELECT 1 FROM stop", "frame", node)
+        yield step(f"SET GLOBAL {name} = {value}", "global", node)
+
     yield step(f"CREATE TABLE {t} ({COLUMNS})", "frame")
     yield step(f"INSERT INTO {t} {rows(1)}", "frame")
     name, node = rng.choice(list(GLOBALS)), rng.randrange(NODES)
     has_global = rng.random() < 0.3
     if has_global:
-        yield step(f"SET GLOBAL {name} = '{rng.choice(GLOBALS[name])}'", "global", node)
-    yield from (step(f"SET {setting}", "session") for setting in draw(rng, rng.choice([0, 15, 40])))
+        yield from set_global(f"'{rng.choice(GLOBALS[name])}'")
+    yield from (step(f"SET {setting}", "session") for setting in draw(rng, rng.choice([0, 15, 40]), False))
     for sql in statements(rng, t):
-        settings = draw(rng, rng.choice([0, 3, 12]))
+        settings = draw(rng, rng.choice([0, 3, 12]), True)
         yield step(f"SET STATEMENT {', '.join(settings)} FOR {sql}" if settings else sql, "statement")
     if has_global:
-        yield step(f"SET GLOBAL {name} = DEFAULT", "frame", node)
+        yield from set_global("DEFAULT")
     if rng.random() < 0.3:
         routine = rng.choice([f"PROCEDURE {t}() DO 1", f"FUNCTION {t}() RETURNS INT DETERMINISTIC RETURN 1"])
         yield step(f"CREATE {routine}", "routine", NODES + rng.randrange(NODES))
@@ -139,7 +167,7 @@ def episode(rng: random.Random, number: int) -> Iterator[Step]:
 def generate(seed: int, steps: int, add: list[str], without: list[str], with_conditions: bool) -> Case:
     """It has no features and no conditions."""
     rng = random.Random(f"settings {seed}")
-    setup = ["CREATE TABLE stop (value VARCHAR(30) PRIMARY KEY)", f"INSERT INTO stop VALUES ('{STOP_WORDS[-1]}')",
+    setup = [STOP_TABLE, f"INSERT INTO stop VALUES ('{STOP_WORDS[-1]}')",
              f"CREATE TABLE model ({COLUMNS})", f"INSERT INTO model {rows(1)}",
              f"CREATE USER {AUTHOR} IDENTIFIED BY '{PASSWORD}'",
              f"GRANT SELECT, CREATE ROUTINE ON {DATABASE}.* TO {AUTHOR}"]

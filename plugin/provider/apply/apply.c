@@ -27,8 +27,10 @@
 #include "plugin/provider/mariadb/server/applier/applier_limits.h"
 #include "plugin/provider/mariadb/server/applier/cascade_tables.h"
 #include "plugin/provider/mariadb/server/applier/long_annotations.h"
+#include "plugin/provider/mariadb/server/applier/origin_settings.h"
 #include "plugin/provider/mariadb/server/durability/innodb.h"
 #include "plugin/provider/mariadb/server/session/session.h"
+#include "plugin/provider/mariadb/server/session/variables.h"
 #include "plugin/provider/node/backup_hold.h"
 #include "plugin/provider/node/binlog.h"
 #include "plugin/provider/node/fatal.h"
@@ -146,13 +148,17 @@ bool ls_apply_present(struct ls_provider *p, void *recv_ctx, const wsrep_ws_hand
     bool adopted = adopt_strict_mode(p, flags);
     wsrep_buf_t events = *data;
     void *rewritten = ls_cascade_tables_rewrite(flags, &events);
-    void *unlimited = NULL, *shortened = NULL;
+    void *unlimited = NULL, *shortened = NULL, *adapted = NULL;
     if ((flags & LS_WS_ISOLATION) == 0) {
         events.len = ls_session_applicable_size(events.ptr, events.len);
         ls_exempt_rows();
-        ls_applier_limits_lift_table_size(&events);
+        const wsrep_buf_t sent = events;
+        adapted = ls_origin_settings_apply(flags, &events);
+        ls_applier_limits_lift_table_size(&sent);
         unlimited = ls_ws_is_fragment(flags) ? ls_applier_limits_lift_in_fragment(&events) : NULL;
         shortened = ls_long_annotations_cut(&events);
+    } else {
+        adapted = ls_origin_settings_apply(flags, &events);
     }
     bool ok =
         p->server.apply(recv_ctx, handle, shown, &events, meta, exit_loop) == WSREP_CB_SUCCESS;
@@ -160,6 +166,8 @@ bool ls_apply_present(struct ls_provider *p, void *recv_ctx, const wsrep_ws_hand
     ls_generated_ids_note_applied();
     ls_spill_free(shortened);
     ls_spill_free(unlimited);
+    ls_spill_free(adapted);
+    ls_variables_restore();
     ls_spill_free(rewritten);
     if (adopted) {
         ls_innodb_set_strict(&p->innodb, (flags & LS_WS_STRICT_ON) == 0);
@@ -184,10 +192,14 @@ bool ls_apply_replay(struct ls_provider *p, void *trx_ctx, const wsrep_ws_handle
         events.len = ls_session_applicable_size(events.ptr, events.len);
         void *shortened = ls_long_annotations_cut(&events);
         ls_exempt_rows();
-        ls_applier_limits_lift_table_size(&events);
+        const wsrep_buf_t sent = events;
+        void *adapted = ls_origin_settings_apply(flags, &events);
+        ls_applier_limits_lift_table_size(&sent);
         ls_retry_begin(&retry);
         ok = p->server.apply(trx_ctx, handle, flags, &events, meta, &exit_loop) == WSREP_CB_SUCCESS;
         ls_session_release_text(events.ptr, events.len);
+        ls_variables_restore();
+        ls_spill_free(adapted);
         ls_spill_free(shortened);
         ls_spill_free(replacing);
     } while (ls_retry_end(p, &retry));

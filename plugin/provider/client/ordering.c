@@ -5,6 +5,7 @@
 #include "plugin/provider/client/cascade_times.h"
 #include "plugin/provider/client/fragment.h"
 #include "plugin/provider/client/row_keys.h"
+#include "plugin/provider/client/row_settings.h"
 #include "plugin/provider/client/stream_keys.h"
 #include "plugin/provider/client/writes.h"
 #include "plugin/provider/order/trx.h"
@@ -52,6 +53,9 @@ uint32_t ls_ordering_decide(struct ls_provider *p, struct ls_trx *trx, struct ls
     ls_row_keys_add_hashes(trx);
     ls_stream_keys_add(p, trx, w, (flags & LS_WS_TRX_END) == 0);
     add_table_keys(trx, w, flags);
+    if (trx->append_rc == LS_OK) {
+        trx->append_rc = ls_row_settings_add(p, trx, w);
+    }
     if (trx->append_rc == LS_OK && w->order.removes) {
         trx->append_rc = ls_cascade_times_add(trx);
     }

@@ -3,6 +3,7 @@
 
 #include "plugin/provider/client/cascade_times.h"
 #include "plugin/provider/client/context.h"
+#include "plugin/provider/client/row_settings.h"
 #include "plugin/provider/client/submit.h"
 #include "plugin/provider/mariadb/formats/row_hashes.h"
 #include "plugin/provider/mariadb/hooks/generated_ids.h"
@@ -69,10 +70,13 @@ static void note_table(struct ls_provider *p, struct ls_trx *trx,
     struct ls_key_shape shape;
 
     note_stored(p, trx);
-    if (ls_table_traits_get_index(parts[SCHEMA], parts[TABLE], 0, &traits, &shape) &&
-        is_versioned_by_time(&traits)) {
+    if (!ls_table_traits_get_index(parts[SCHEMA], parts[TABLE], 0, &traits, &shape)) {
+        return;
+    }
+    if (is_versioned_by_time(&traits)) {
         ls_cascade_times_note(trx);
     }
+    ls_row_settings_note(trx, &traits); /* a bulk insert passes no other key */
 }
 
 static void note_write(struct ls_trx *trx, const struct ls_table_traits *traits)
@@ -105,6 +109,7 @@ static enum ls_rc add_row(struct ls_provider *p, struct ls_trx *trx, struct ls_r
         }
         ls_unshared_note_write(p, trx, &traits);
         note_write(trx, &traits);
+        ls_row_settings_note(trx, &traits);
     } else if (ls_row_key_is_secondary_reference(key, &traits)) {
         trx->rows.has_secondary_reference = true;
         traits.links = ls_foreign_keys_of_latched(traits.name);

@@ -1,17 +1,17 @@
-/* The time and the collations become status variables of the query event. Other settings have no
- * such form, and become a SET STATEMENT before its text, which plugin/sql/rewrite.h rewords. */
+/* The time, the collations and a record of all other settings become status variables of the query
+ * event. Unusual settings also become a SET STATEMENT before its text. */
 #include "plugin/provider/ddl/session_settings.h"
 
 #include "plugin/provider/mariadb/formats/rewrite.h"
 #include "plugin/provider/mariadb/hooks/exempt.h"
+#include "plugin/provider/mariadb/hooks/parsed.h"
 #include "plugin/provider/mariadb/server/abi/server.h"
 #include "plugin/provider/mariadb/server/abi/symbols.h"
-#include "plugin/provider/mariadb/server/durability/innodb.h"
 #include "plugin/provider/mariadb/server/session/session.h"
-#include "plugin/provider/mariadb/server/session/shared_limits.h"
 #include "plugin/provider/mariadb/server/session/statement_session.h"
+#include "plugin/provider/mariadb/server/session/variables.h"
 #include "plugin/provider/mariadb/server/sql/nested_sql.h"
-#include "plugin/provider/mariadb/server/transparent/transparent.h"
+#include "plugin/provider/node/node.h"
 #include "plugin/sql/charsets.h"
 #include "plugin/sql/rewrite.h"
 #include "plugin/sql/statement.h"
@@ -20,8 +20,11 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define SETTINGS_SIZE 1024
-#define ENGINE "default_storage_engine"
+/* The settings in which the server has parsed the statement. */
+struct parsing {
+    uint64_t sql_mode;
+    bool utf8_is_mb4;
+};
 
 struct events {
     void *bytes;
@@ -92,11 +95,12 @@ static char *restore_clauses(const struct ls_sql_text *text, size_t *len)
     return copy != NULL ? copy : ls_sql_rewrite_drop(text, &own, len);
 }
 
-static char *reword(const struct ls_sql_text *text, size_t *len)
+static char *reword(const struct ls_sql_text *text, const struct parsing *parsing,
+                    bool sends_settings, size_t *len)
 {
     char *account = ls_statement_session_account(false), *role = ls_statement_session_account(true);
-    const struct ls_sql_rewrite_session session = {account, role, ls_session_takes_utf8_for_mb4(),
-                                                   ls_statement_session_lacks_account()};
+    const struct ls_sql_rewrite_session session = {
+        account, role, parsing->utf8_is_mb4, ls_statement_session_lacks_account(), sends_settings};
     char *copy = ls_sql_rewrite_text(text, &session, len);
 
     free(account);
@@ -104,37 +108,68 @@ static char *reword(const struct ls_sql_text *text, size_t *len)
     return copy;
 }
 
-/* With cluster.transparent, a server may have started with any default engine, which its appliers
- * keep. */
-static void add_engine(char settings[SETTINGS_SIZE])
+static void append(struct ls_edit *list, const char *setting)
 {
-    const size_t used = strlen(settings);
-
-    if (ls_transparent_is_on() && strstr(settings, ENGINE) == NULL &&
-        strcmp(ls_session_default_engine(), "InnoDB") == 0) {
-        snprintf(settings + used, SETTINGS_SIZE - used, "%s" ENGINE "=_latin1'InnoDB'",
-                 used > 0 ? ", " : "");
-    }
+    ls_edit_append(list, ", ", list->len > 0 ? 2 : 0);
+    ls_edit_append(list, setting, strlen(setting));
 }
 
-static char *add_settings(const struct ls_innodb *innodb, const struct ls_sql_text *text,
-                          size_t *len)
+static void list_unusual(struct ls_edit *list, const struct ls_sql_text *text)
 {
     const enum ls_command command = ls_session_command();
-    char settings[SETTINGS_SIZE] = "";
+    struct ls_variable_values session = {0}, global = {0};
 
-    if (command == LS_COMMAND_CREATE_TABLE || command == LS_COMMAND_ALTER_TABLE ||
-        command == LS_COMMAND_ROWS || ls_session_creates_sequence()) {
-        ls_session_unusual_settings(false, settings, sizeof(settings));
-        ls_innodb_add_own_defaults(innodb, settings, sizeof(settings));
-        ls_shared_limits_add(text, settings, sizeof(settings));
-    } else if (ls_sql_is_on_accounts(text)) {
-        ls_session_unusual_settings(true, settings, sizeof(settings));
+    if ((command == LS_COMMAND_CREATE_TABLE || command == LS_COMMAND_ALTER_TABLE ||
+         command == LS_COMMAND_ROWS || ls_session_creates_sequence() ||
+         ls_sql_is_on_accounts(text)) &&
+        ls_variables_read(LS_VARIABLES_SESSION, LS_SETTINGS_OF_SESSION, &session) &&
+        ls_variables_read(LS_VARIABLES_GLOBAL, LS_SETTINGS_OF_SESSION, &global)) {
+        ls_settings_append_unusual(list, ls_variables_list(), &session, &global);
     }
-    if (command == LS_COMMAND_CREATE_TABLE || ls_session_creates_sequence()) {
-        add_engine(settings);
+    ls_variable_values_free(&session);
+    ls_variable_values_free(&global);
+}
+
+/* mode: the sql_mode in force. */
+static char *add_settings(const struct ls_sql_text *text, uint64_t mode, size_t *len)
+{
+    struct ls_edit list = {0};
+    char setting[64];
+
+    list_unusual(&list, text);
+    /* COPY overrides a statement's own ALGORITHM. The other values can only make it fail. */
+    if (ls_session_command() == LS_COMMAND_ALTER_TABLE && ls_session_copies_tables()) {
+        append(&list, "alter_algorithm='COPY'");
     }
-    return settings[0] != '\0' ? ls_clauses_add_settings(text, settings, len) : NULL;
+    if (mode != text->sql_mode) {
+        snprintf(setting, sizeof(setting), "sql_mode=%llu", (unsigned long long)mode);
+        append(&list, setting);
+    }
+    char *copy = list.len > 0 ? ls_clauses_add_settings(text, list.text, len) : NULL;
+    free(list.text);
+    return copy;
+}
+
+static void read_parsing(void *out)
+{
+    *(struct parsing *)out =
+        (struct parsing){ls_statement_session_sql_mode(), ls_session_takes_utf8_for_mb4()};
+}
+
+/* SET STATEMENT acts only after parsing, but the event has the values in force. */
+static struct parsing parsing_of(const struct ls_sql_text *text)
+{
+    struct parsing parsing = {text->sql_mode, ls_session_takes_utf8_for_mb4()};
+
+    for (struct ls_lexer s = ls_statement_parse(text).settings; s.size > 0; ls_lexer_next(&s)) {
+        const struct ls_lexer name = ls_lexer_bare(&s);
+
+        if (ls_lexer_is(&name, "sql_mode|old_mode|old") && ls_statement_session_is_known()) {
+            (void)ls_parsed_with_outer_settings(read_parsing, &parsing);
+            break;
+        }
+    }
+    return parsing;
 }
 
 struct draft {
@@ -152,15 +187,20 @@ static void revise(struct draft *d, char *next)
     }
 }
 
-static void adapt_text(const struct ls_innodb *innodb, struct events *e, struct ls_sql_text text)
+static void adapt_text(struct events *e, struct ls_sql_text text, bool sends_settings)
 {
-    struct draft d = {.text = text};
+    const struct parsing parsing = parsing_of(&text);
+    struct draft d = {.text = {text.at, text.len, parsing.sql_mode}};
     size_t size = 0;
 
+    if (parsing.sql_mode != text.sql_mode) {
+        void *copy = ls_rewrite_sql_mode(e->bytes, e->size, parsing.sql_mode, &size);
+        replace(e, copy, size);
+    }
     revise(&d, quote_default_role(&d.text, &d.next_len));
     revise(&d, restore_clauses(&d.text, &d.next_len));
-    revise(&d, reword(&d.text, &d.next_len));
-    revise(&d, add_settings(innodb, &d.text, &d.next_len));
+    revise(&d, reword(&d.text, &parsing, sends_settings, &d.next_len));
+    revise(&d, add_settings(&d.text, text.sql_mode, &d.next_len));
     revise(&d, ls_exempt_add_trust_comment(&d.text, &d.next_len));
     if (d.memory != NULL) {
         void *copy =
@@ -170,16 +210,59 @@ static void adapt_text(const struct ls_innodb *innodb, struct events *e, struct 
     }
 }
 
-void *ls_session_settings_attach(const struct ls_innodb *innodb, const void *events, size_t size,
+static void *make_record(struct ls_provider *p, struct ls_piece *out)
+{
+    const bool has_older = ls_node_format(p) < LS_FORMAT_SETTINGS;
+    void *record = ls_variables_record(
+        LS_SETTINGS_ALL, has_older ? LS_SETTINGS_OLDER_MAX : LS_REWRITE_SETTINGS_MAX, &out->len);
+
+    out->data = record;
+    return record;
+}
+
+void *ls_session_settings_add_record(struct ls_provider *p, const void *events, size_t size,
+                                     size_t *copy_size)
+{
+    struct ls_piece piece = {0};
+    void *record = make_record(p, &piece);
+    void *copy = record != NULL ? ls_rewrite_settings(events, size, piece, copy_size) : NULL;
+
+    free(record);
+    return copy;
+}
+
+/* The server writes the text of a view itself, with the quotes of the sql_mode in force. */
+bool ls_session_settings_refuse(void)
+{
+    if (!ls_statement_session_is_known()) {
+        return false;
+    }
+    struct ls_sql_text text = ls_statement_session_text();
+
+    text.sql_mode = ls_statement_session_sql_mode();
+    return ls_statement_parse(&text).target == LS_ON_VIEW &&
+           parsing_of(&text).sql_mode != text.sql_mode &&
+           ls_server_fail_statement(
+               "Refused, and no node has changed. This node has read the view in the session's "
+               "sql_mode, and the other nodes would read it in that of SET STATEMENT. Use SET "
+               "SESSION sql_mode");
+}
+
+void *ls_session_settings_attach(struct ls_provider *p, const void *events, size_t size,
                                  const char *zone, size_t *copy_size)
 {
     struct ls_rewrite_query query = {.text = {"", 0, 0}};
     const bool has_text = ls_rewrite_read(events, size, &query);
     struct events e = {0};
+    struct ls_piece piece = {0};
+    void *record = has_text ? make_record(p, &piece) : NULL;
 
     e.bytes = add_variables(events, size, &query.text, &e.size);
     if (has_text) {
-        adapt_text(innodb, &e, query.text);
+        /* An older applier still needs the client's SET STATEMENT. */
+        adapt_text(&e, query.text,
+                   record != NULL && (*(uint8_t *)record & LS_SETTINGS_OF_SESSION) != 0 &&
+                       ls_node_format(p) >= LS_FORMAT_SETTINGS);
     }
     if (ls_session_creates_table() && ls_rewrite_has_prelude(e.bytes, e.size)) {
         void *copy = ls_rewrite_prelude(e.bytes, e.size, &size);
@@ -189,6 +272,11 @@ void *ls_session_settings_attach(const struct ls_innodb *innodb, const void *eve
         void *copy = ls_rewrite_time_zone(e.bytes, e.size, zone, &size);
         replace(&e, copy, size);
     }
+    if (record != NULL) {
+        void *copy = ls_rewrite_settings(e.bytes, e.size, piece, &size);
+        replace(&e, copy, size);
+    }
+    free(record);
     free(query.memory);
     *copy_size = e.size;
     return e.bytes;

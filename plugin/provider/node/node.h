@@ -22,6 +22,8 @@
  *   ls-stall       finds out what a stalled apply order waits for (node/stall.h)
  *   ls-stored      learns how far the database is on disk (node/stored.h)
  *   ls-deadlocks   breaks deadlocks between clients and appliers (client/deadlocks.h)
+ *   ls-outsiders   closes connections that cannot replicate, with patches
+ *                  (mariadb/server/session/outsiders.h)
  *   ls-sequences   raises the nodes' rows of a sequence to the highest
  *                  (transparent/client/sequence_rows.h)
  *   ls-events      gives this node's events the cluster's status, if hooked

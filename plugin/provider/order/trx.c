@@ -183,6 +183,10 @@ static void forget_rows(struct ls_trx_rows *rows)
 {
     free(rows->tables);
     free(rows->times);
+    for (size_t i = 0; i < rows->settings_count; i++) {
+        free(rows->settings[i].event);
+    }
+    free(rows->settings);
     ls_fill_set_free(&rows->removed);
     *rows = (struct ls_trx_rows){0};
 }

@@ -77,6 +77,13 @@ enum ls_handle_kind {
         0xb011d, /* of a call that is outside the commit order (ddl/build/builder.h) */
 };
 
+/* The settings of a statement that writes generated columns. */
+struct ls_trx_settings {
+    size_t at;   /* an offset among its events */
+    void *event; /* that carries them, for free() */
+    size_t size;
+};
+
 /* What the keys of the current write-set have shown about its rows (client/row_keys.h). */
 struct ls_trx_rows {
     uint64_t *tables; /* the names of those with a written row, also by a cascade */
@@ -86,6 +93,8 @@ struct ls_trx_rows {
     bool has_hashed;
     struct ls_statement_time *times; /* owned by client/cascade_times.c */
     size_t time_count, time_capacity;
+    struct ls_trx_settings *settings; /* owned by client/row_settings.c */
+    size_t settings_count;
 };
 
 /* Whether the write-set has written a row of the table with this hashed name. */

@@ -39,7 +39,6 @@ expect "a versioned table keeps its history" made_by instant "ADD c INT"
 
 must rows_table a 3
 must sql 2 "SET GLOBAL mysql56_temporal_format = OFF"
-expect "a copy stops at a setting that no statement can carry" ctl_exits 1 1 alter t.a "MODIFY n BIGINT, ADD d DATETIME(3)"
-expect "and names the node" ctl_said "gives another definition on node2"
-expect "the table is unchanged" defined 2 t.a '.n. int'
+expect "a copy takes its node's global settings along" ctl_exits 0 1 alter t.a "MODIFY n BIGINT, ADD d DATETIME(3)"
+expect "so node2 has the same temporal format" defined 2 t.a '.d. datetime.3. DEFAULT'
 expect "and nothing is left" nothing_left 2

@@ -24,46 +24,10 @@ diverges "so does one to another storage engine" aria
 must run 1 "SET GLOBAL wsrep_mode=REPLICATE_ARIA; CREATE TABLE named LIKE aria; INSERT INTO named VALUES (1)"
 expect "unless wsrep_mode names it" is_equal named
 
-bulk="SET unique_checks=0, foreign_key_checks=0; BEGIN"
-must run 1 "CREATE TABLE committed LIKE local; CREATE TABLE rolled_back LIKE local"
-run 1 "$bulk; INSERT INTO committed VALUES (1); INSERT INTO committed VALUES (2), (2); COMMIT" 2>/dev/null
-diverges "an error in a session without checks undoes earlier inserts on its node only" committed
-run 1 "$bulk; INSERT INTO rolled_back VALUES (1); INSERT INTO rolled_back VALUES (2), (2); ROLLBACK" 2>/dev/null
-expect "ROLLBACK avoids that" is_equal rolled_back
-
-# No machine has this session's time zone.
-for type in TIMESTAMP DATETIME; do
-    must run 1 "CREATE TABLE zone_$type (id INT PRIMARY KEY, ts $type, h INT AS (HOUR(ts) * 60 + MINUTE(ts)) STORED);
-        SET time_zone='+09:07'; INSERT INTO zone_$type (id, ts) VALUES (1, '2024-01-01 01:00')"
-done
-if [[ $(sql 1 "SELECT VERSION()") = 10.* ]]; then
-    expect "a stored column from a TIMESTAMP is equal on MariaDB 10.11" is_equal zone_TIMESTAMP
-else
-    diverges "a stored column from a TIMESTAMP follows each node's time zone" zone_TIMESTAMP
-fi
-expect "one from a DATETIME is equal" is_equal zone_DATETIME
-must run 1 "CREATE TABLE zone_hashed (id INT PRIMARY KEY, ts TIMESTAMP, h INT AS (HOUR(ts) * 60 + MINUTE(ts)) STORED, k TEXT UNIQUE);
-    SET time_zone='+09:07'; INSERT INTO zone_hashed (id, ts) VALUES (1, '2024-01-01 01:00')"
-diverges "beside a unique TEXT, one from a TIMESTAMP differs on every version" zone_hashed
-
 must run 1 "SET old_mode=''; CREATE TABLE wide (c CHAR(1) CHARSET utf8);
     CREATE TABLE timed (id INT PRIMARY KEY, c TIME); INSERT INTO timed VALUES (1, '10:00');
     SET sql_mode='', old_mode=ZERO_DATE_TIME_CAST; ALTER TABLE timed MODIFY c DATETIME"
 for table in wide timed; do expect "DDL takes the session's old_mode on all nodes" is_equal $table; done
-must run 1 "SET innodb_ft_enable_stopword=OFF; CREATE TABLE words (id INT PRIMARY KEY, c TEXT, FULLTEXT (c));
-    INSERT INTO words VALUES (1, 'about')"
-matches() { sql "$1" "SET wsrep_sync_wait=1; SELECT COUNT(*) FROM t.words WHERE MATCH (c) AGAINST ('about')"; }
-expect_same "but its innodb_ft_enable_stopword on its node only" "1 0" "$(matches 1) $(matches 2)"
-
-# crossed TABLE: node1 has stored another duplicate first than the other nodes.
-crossed() {
-    run 1 "CREATE TABLE $1 (k INT, n INT)" && session early "BEGIN; INSERT INTO t.$1 VALUES (1, 1)" &&
-        run 1 "INSERT INTO $1 VALUES (1, 2)" && tables_equal "2 3" "t.$1" && session early COMMIT
-}
-must session_open early 1
-must crossed keyless
-must run 1 "ALTER IGNORE TABLE keyless ADD UNIQUE (k)"
-expect "ALTER IGNORE keeps the same duplicate on each node" is_equal keyless
 
 must run 1 "CREATE TABLE uneven LIKE local"
 must run 2 "SET wsrep_sync_wait=1; SELECT * FROM uneven; SET wsrep_on=OFF; ALTER TABLE uneven ADD b INT"

@@ -36,11 +36,11 @@ for stray in "GRANT PROCESS ON *.* TO @" "SET PASSWORD FOR @ = PASSWORD('x')" "A
     differs "account u$n@localhost" "${stray/ @/ u$n@localhost}" "GRANT INSERT ON d.* TO u@localhost, 'u$n'@'LOCALHOST'"
 done
 
-# The server grants a routine's creator the privileges that it lacks, on its own node only.
+# The server grants a routine's creator the privileges that it lacks, and a GRANT follows for the other nodes.
 must sql 1 "CREATE USER maker@localhost$IDENTIFIED; GRANT CREATE ROUTINE ON d.* TO maker@localhost"
 expect_same "a new account is equal" none "$(verdict 1)"
 must client 2 --user=maker d -e "CREATE PROCEDURE made() DO 1"
-expect_same "  until it creates a procedure" "account maker@localhost on node2" "$(verdict 1)"
+expect_same "  also when it has created a procedure" none "$(verdict 1)"
 must sql 1 "DROP USER maker@localhost"
 
 must alone 1 "CREATE TABLE d.kept (stray INT)"

@@ -108,9 +108,9 @@ static void test_only_listed_traits_are_plain(void **state)
         const uint32_t trait = UINT32_C(1) << bit;
         const struct ls_table_traits table = table_of(KEYED | trait, NONE, NONE);
 
-        assert_int_equal(
-            ls_table_is_plain(&table),
-            (trait & (KEYED | LS_TRAIT_FULLTEXT | LS_TRAIT_VIRTUAL_INDEX | LS_TRAIT_SPATIAL)) != 0);
+        assert_int_equal(ls_table_is_plain(&table),
+                         (trait & (KEYED | LS_TRAIT_FULLTEXT | LS_TRAIT_VIRTUAL_INDEX |
+                                   LS_TRAIT_SPATIAL | LS_TRAIT_STORED_COLUMN)) != 0);
     }
     assert_false(ls_table_is_plain(&(struct ls_table_traits){0}));
     assert_false(ls_table_is_plain(&(struct ls_table_traits){.has = KEYED}));

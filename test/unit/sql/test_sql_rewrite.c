@@ -46,7 +46,7 @@ static void check(const struct row *rows, size_t count,
 
 #define CHECK(rows, session) check(rows, sizeof(rows) / sizeof((rows)[0]), session)
 
-static const struct ls_sql_rewrite_session usual = {"`u`@`h`", "`r`", false, false};
+static const struct ls_sql_rewrite_session usual = {.account = "`u`@`h`", .role = "`r`"};
 
 static void test_waits_are_left_out(void **state)
 {
@@ -96,6 +96,11 @@ static void test_only_literal_settings_stay(void **state)
 
     (void)state;
     CHECK(ignored, &(struct ls_sql_rewrite_session){.ignores_settings = true});
+
+    static const struct row sent[] = {
+        {"SET STATEMENT of_a_later_release=1, sql_mode='', auto_increment_offset=2 FOR DO 1",
+         "SET STATEMENT sql_mode='' FOR DO 1"}};
+    CHECK(sent, &(struct ls_sql_rewrite_session){.sends_settings = true});
     CHECK(rows, &usual);
 }
 

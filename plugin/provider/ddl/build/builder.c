@@ -14,6 +14,7 @@
 #include "plugin/provider/mariadb/server/applier/log_only.h"
 #include "plugin/provider/mariadb/server/session/isolation.h"
 #include "plugin/provider/mariadb/server/session/session.h"
+#include "plugin/provider/mariadb/server/session/variables.h"
 #include "plugin/provider/node/fatal.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/order/trx.h"
@@ -107,6 +108,7 @@ static _Atomic uint64_t *begin(enum ls_build_way way)
 
 static void leave(bool stops_writers)
 {
+    ls_variables_restore(); /* the new table has its format */
     end_turn();
     job->has_worked = true;
     ls_build_work_leave(job->provider, job->build, stops_writers);

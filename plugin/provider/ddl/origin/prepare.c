@@ -8,6 +8,7 @@
 #include "plugin/provider/mariadb/formats/rewrite.h"
 #include "plugin/provider/mariadb/hooks/exempt.h"
 #include "plugin/provider/mariadb/server/abi/server.h"
+#include "plugin/provider/mariadb/server/checks/routine_grants.h"
 #include "plugin/provider/mariadb/server/checks/unreplicated.h"
 #include "plugin/provider/mariadb/server/sql/query_event.h"
 #include "plugin/provider/node/node.h"
@@ -115,5 +116,6 @@ void ls_prepare_serve(struct ls_provider *p)
     if (p != NULL) {
         ls_complete_alter_start(&calls);
         ls_unreplicated_watch(order_executed);
+        ls_routine_grants_watch(order_event);
     }
 }

@@ -26,6 +26,7 @@
 #include "plugin/provider/mariadb/server/abi/server.h"
 #include "plugin/provider/mariadb/server/checks/accounts.h"
 #include "plugin/provider/mariadb/server/checks/refuse.h"
+#include "plugin/provider/mariadb/server/checks/routine_grants.h"
 #include "plugin/provider/mariadb/server/locks/backup_lock.h"
 #include "plugin/provider/mariadb/server/locks/lock_holders.h"
 #include "plugin/provider/mariadb/server/session/public_session.h"
@@ -77,7 +78,7 @@ static enum ls_rc add_with_session(struct ls_provider *p, struct ls_trx *toi,
     const char *zone = ls_session_time_zone();
     size_t size = 0;
 
-    void *events = ls_session_settings_attach(&p->innodb, action->ptr, action->len, zone, &size);
+    void *events = ls_session_settings_attach(p, action->ptr, action->len, zone, &size);
     enum ls_rc rc = ls_ws_add_data(toi->builder, events, size, true);
     free(events);
     return rc;
@@ -483,6 +484,9 @@ static bool examine(struct ls_provider *p, const struct request *r)
     if (r->action_count > 0 && ls_unsafe_refuses(p, r->keys, r->key_count, r->action, &again)) {
         return false;
     }
+    if (ls_session_settings_refuse()) {
+        return false;
+    }
     ls_evidence_before(p, r->keys, r->key_count, again, &local);
     local.run.note = (wsrep_buf_t){local.note, local.note_size};
     local.run.events = events_of(r);
@@ -550,6 +554,7 @@ wsrep_status_t ls_toi_start(wsrep_t *self, wsrep_conn_id_t conn, const wsrep_key
                       : (struct request){conn,  keys,  keys_num, count == 1 ? &events : action,
                                          count, flags, 0};
     wsrep_status_t status = is_refused ? WSREP_NOT_ALLOWED : start(p, &r, meta);
+    ls_routine_grants_begin(status == WSREP_OK ? events_of(&r) : (wsrep_buf_t){"", 0});
     local.run.events = (wsrep_buf_t){"", 0}; /* the server frees them */
     if (status == WSREP_OK) {                /* the node may have become a donor meanwhile */
         ls_backup_hold_ordered(p, meta->gtid.seqno);
@@ -686,5 +691,6 @@ wsrep_status_t ls_toi_end(wsrep_t *self, wsrep_conn_id_t conn, const wsrep_buf_t
     if (!goes_on) {
         ls_origin_build_end(p);
     }
+    ls_routine_grants_end(ending.error == 0 && !ending.refused && !must_repeat);
     return WSREP_OK;
 }

@@ -149,6 +149,21 @@ static bool has_formula(const struct columns *columns, size_t number, unsigned l
     return r.failed;
 }
 
+static bool has_stored_column(const struct columns *columns)
+{
+    struct ls_reader r = columns->formulas;
+
+    while (!r.failed && ls_reader_left(&r) > 0) {
+        if (ls_get_u8(&r) == LS_VCOL_GENERATED_STORED) {
+            return true;
+        }
+        (void)ls_get_u16(&r); /* the column */
+        const size_t text = ls_get_u16(&r);
+        (void)ls_get_view(&r, text + ls_get_u8(&r));
+    }
+    return false;
+}
+
 static size_t size_at(const void *bytes, size_t size, size_t offset)
 {
     struct ls_reader r = reader_at(bytes, size, offset);
@@ -472,6 +487,7 @@ bool ls_frm_parse(const void *bytes, size_t size, unsigned index_number, struct 
                            engine == LS_DB_TYPE_MRG_MYISAM || engine == LS_DB_TYPE_ARCHIVE_DB;
     out->traits = columns.traits | (ls_frm_is_of_other_engine(bytes, size) ? 0 : LS_TRAIT_INNODB);
     out->traits |= (header[CHOICES_AT] & SEQUENCE_BITS) == SEQUENCE_YES ? LS_TRAIT_SEQUENCE : 0;
+    out->traits |= has_stored_column(&columns) ? LS_TRAIT_STORED_COLUMN : 0;
     for (unsigned i = 0; i < out->index_count; i++) {
         struct ls_index *index = i == index_number ? &out->index : &other;
         if (!read_index(&r, &columns, index, &out->traits)) {

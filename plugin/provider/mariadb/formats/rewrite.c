@@ -1,6 +1,7 @@
 /* Copies binary log events, with another text or other variables in each query event. */
 #include "plugin/provider/mariadb/formats/rewrite.h"
 
+#include "plugin/binlog/write.h"
 #include "plugin/server/constants.h"
 #include "plugin/sql/generated.h"
 #include "wsrep/base/alloc.h"
@@ -15,6 +16,7 @@
 #define VARIABLES_SIZE_AT (LS_EVENT_HEADER + LS_Q_STATUS_VARS_LEN_OFFSET)
 #define VARIABLES_AT (VARIABLES_SIZE_AT + 2)
 #define VARIABLE_HEAD 2 /* a time zone's code, and the length of its name */
+#define RECORD_HEAD 3   /* the code and the size of a record of settings */
 
 /* Writes the event without its checksum; `body` is its size without that. */
 typedef void edit_fn(struct ls_writer *w, const struct ls_binlog_event *e, size_t head, size_t body,
@@ -94,6 +96,45 @@ static void put_variables(struct ls_writer *w, const struct ls_binlog_event *e, 
     ls_put_bytes(w, e->bytes + end, body - end);
 }
 
+static void put_settings(struct ls_writer *w, const struct ls_binlog_event *e, size_t head,
+                         size_t body, const void *arg)
+{
+    const struct ls_piece *record = arg;
+    struct ls_reader r = ls_reader_init(e->bytes + VARIABLES_SIZE_AT, sizeof(uint16_t));
+    const size_t end = VARIABLES_AT + ls_get_u16(&r);
+    struct ls_query_session own;
+
+    ls_events_session(e, &own);
+    const size_t kept = own.settings.len > 0
+                            ? (size_t)((const uint8_t *)own.settings.data - e->bytes) - RECORD_HEAD
+                            : end;
+    const size_t added = record->len > 0 ? RECORD_HEAD + record->len : 0;
+
+    ls_put_bytes(w, e->bytes, VARIABLES_SIZE_AT);
+    ls_put_u16(w, (uint16_t)(kept - VARIABLES_AT + added));
+    ls_put_bytes(w, e->bytes + VARIABLES_AT, kept - VARIABLES_AT);
+    if (added > 0) {
+        ls_put_u8(w, LS_EVENTS_OWN_SETTINGS);
+        ls_put_u16(w, (uint16_t)record->len);
+        ls_put_bytes(w, record->data, record->len);
+    }
+    ls_put_bytes(w, e->bytes + end, body - end);
+}
+
+static void put_sql_mode(struct ls_writer *w, const struct ls_binlog_event *e, size_t head,
+                         size_t body, const void *mode)
+{
+    uint8_t *event = w->pos;
+    struct ls_query_session s;
+
+    ls_put_bytes(w, e->bytes, body);
+    ls_events_session(e, &s);
+    if (s.sql_mode_at != 0) {
+        struct ls_writer field = ls_writer_init(event + s.sql_mode_at, sizeof(uint64_t));
+        ls_put_u64(&field, *(const uint64_t *)mode);
+    }
+}
+
 /* The character set is utf8mb4, because the server prints a CHECK or a generated column in it. */
 void ls_rewrite_as_generated(uint8_t *copy, const struct ls_binlog_event *e)
 {
@@ -108,6 +149,10 @@ void ls_rewrite_as_generated(uint8_t *copy, const struct ls_binlog_event *e)
     if (s.sql_mode_at != 0) {
         struct ls_writer w = ls_writer_init(copy + s.sql_mode_at, sizeof(uint64_t));
         ls_put_u64(&w, ls_generated_sql_mode(s.sql_mode));
+    }
+    if (s.options_at != 0) { /* a TIMESTAMP is printed with all that it has */
+        ls_event_set(copy, s.options_at,
+                     ls_event_get(copy, s.options_at) | LS_OPTION_EXPLICIT_DEF_TIMESTAMP);
     }
 }
 
@@ -246,6 +291,19 @@ void *ls_rewrite_variables(const void *events, size_t size, const struct ls_rewr
 {
     return rewrite(events, size, EVERY_QUERY, put_variables, v,
                    sizeof(uint32_t) + v->collations.len, copy_size);
+}
+
+void *ls_rewrite_settings(const void *events, size_t size, struct ls_piece record,
+                          size_t *copy_size)
+{
+    LS_ASSERT(record.len <= LS_REWRITE_SETTINGS_MAX);
+    return rewrite(events, size, LAST_EVENT, put_settings, &record, RECORD_HEAD + record.len,
+                   copy_size);
+}
+
+void *ls_rewrite_sql_mode(const void *events, size_t size, uint64_t mode, size_t *copy_size)
+{
+    return rewrite(events, size, LAST_EVENT, put_sql_mode, &mode, 0, copy_size);
 }
 
 void *ls_rewrite_time_zone(const void *events, size_t size, const char *name, size_t *copy_size)

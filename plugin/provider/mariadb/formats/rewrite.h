@@ -28,8 +28,9 @@ bool ls_rewrite_read(const void *events, size_t size, struct ls_rewrite_query *o
 /* Whether a query event stands before the statement. */
 bool ls_rewrite_has_prelude(const void *events, size_t size);
 
-/* Gives a query event the character set and the sql_mode in which the server prints a table's
- * definition. copy: the bytes of e, or a copy of them. A checksum is left as it is. */
+/* Gives a query event the character set, the sql_mode and the explicit_defaults_for_timestamp in
+ * which the server prints a table's definition. copy: the bytes of e, or a copy of them. A checksum
+ * is left as it is. */
 void ls_rewrite_as_generated(uint8_t *copy, const struct ls_binlog_event *e);
 /* Returns a copy of the events in which ls_rewrite_as_generated() has changed the query event
  * before the statement. */
@@ -43,6 +44,15 @@ struct ls_rewrite_variables {
 
 void *ls_rewrite_variables(const void *events, size_t size, const struct ls_rewrite_variables *v,
                            size_t *copy_size);
+
+#define LS_REWRITE_SETTINGS_MAX 32768
+
+/* Gives the statement a record of settings (settings.h) in place of its own. An empty one only
+ * removes that. Add it after all other variables. */
+void *ls_rewrite_settings(const void *events, size_t size, struct ls_piece record,
+                          size_t *copy_size);
+/* Sets the sql_mode in which the statement is parsed. */
+void *ls_rewrite_sql_mode(const void *events, size_t size, uint64_t mode, size_t *copy_size);
 
 /* The server names the session's time zone only if the statement has used it, and replicates DDL
  * before it can have. Appliers would then convert TIMESTAMP values in another zone. name: at most

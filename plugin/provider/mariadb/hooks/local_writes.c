@@ -11,6 +11,7 @@
 #include "plugin/provider/mariadb/server/abi/server.h"
 #include "plugin/provider/mariadb/server/abi/symbols.h"
 #include "plugin/provider/mariadb/server/schema/open_table.h"
+#include "plugin/provider/mariadb/server/session/outsiders.h"
 #include "plugin/provider/mariadb/server/session/session.h"
 #include "plugin/server/constants.h"
 #include "plugin/sql/local_writes.h"
@@ -77,7 +78,8 @@ static bool is_refused(const void *handler, struct ls_piece name[2])
         kind == LS_OPEN_TABLE_PERMANENT ||
         (kind == LS_OPEN_TABLE_TEMPORARY && usual_of(handler)->table == atomic_load(&merge_table));
 
-    return lasts && refuses_now() && is_client(ls_server_connection()) &&
+    return lasts && refuses_now() &&
+           (is_client(ls_server_connection()) || ls_outsiders_include_me()) &&
            ls_local_write_is_refused(name[0].data, name[1].data,
                                      ls_session_command() == LS_COMMAND_ROWS);
 }

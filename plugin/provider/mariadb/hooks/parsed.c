@@ -9,6 +9,7 @@
 #include "wsrep/os/protection.h"
 
 #include <stdatomic.h>
+#include <string.h>
 
 static _Atomic size_t found_word; /* 0: none yet */
 
@@ -55,4 +56,34 @@ struct ls_parsed *ls_parsed_find(void *connection)
 bool ls_parsed_is_outermost(const struct ls_parsed *p, const void *connection)
 {
     return (uintptr_t)p - (uintptr_t)connection < ls_server_connection_size(connection);
+}
+
+static unsigned long *place_of(void *connection, const char *name)
+{
+    return (unsigned long *)ls_symbols.session_slot(ls_symbols.find_variable(name, strlen(name)),
+                                                    connection, NULL);
+}
+
+/* The server ends the SET STATEMENT and begins it again, as it does for a prepared statement. It
+ * has reset two variables for DDL since the first time. */
+bool ls_parsed_with_outer_settings(void (*fn)(void *ctx), void *ctx)
+{
+    const struct ls_symbols *s = &ls_symbols;
+    void *connection = ls_server_connection();
+    struct ls_parsed *p = connection != NULL ? ls_parsed_find(connection) : NULL;
+
+    if (p == NULL || s->end_settings == NULL || s->begin_settings == NULL ||
+        s->find_variable == NULL || s->session_slot == NULL) {
+        return false;
+    }
+    unsigned long *increment = place_of(connection, "auto_increment_increment");
+    unsigned long *offset = place_of(connection, "auto_increment_offset");
+    const unsigned long in_force[] = {*increment, *offset};
+
+    (void)s->end_settings(p);
+    fn(ctx);
+    (void)s->begin_settings(connection, p);
+    *increment = in_force[0];
+    *offset = in_force[1];
+    return true;
 }

@@ -14,4 +14,9 @@ struct ls_parsed *ls_parsed_find(void *connection);
  * statement. A stored program and a prepared statement have others, which are executed again. */
 bool ls_parsed_is_outermost(const struct ls_parsed *p, const void *connection);
 
+/* Calls fn while this thread's session has the settings in which its statement was parsed: those
+ * from before its SET STATEMENT. False: they cannot be had from this server, and fn was not called.
+ */
+bool ls_parsed_with_outer_settings(void (*fn)(void *ctx), void *ctx);
+
 #endif

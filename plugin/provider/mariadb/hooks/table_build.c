@@ -1,6 +1,7 @@
 /* Wraps five slots of the virtual table of InnoDB's handler. A change in place is one call. A copy
  * runs from one call of extra() to another. MariaDB 11 lets writers in at its first row, and
- * afterwards applies their rows to the new table. The same slots serve row_faults.h. */
+ * afterwards applies their rows to the new table. The same slots serve row_faults.h and
+ * outsiders.h. */
 #include "plugin/provider/mariadb/hooks/table_build.h"
 
 #include "plugin/provider/mariadb/hooks/handler_slots.h"
@@ -9,6 +10,7 @@
 #include "plugin/provider/mariadb/server/abi/symbols.h"
 #include "plugin/provider/mariadb/server/checks/row_faults.h"
 #include "plugin/provider/mariadb/server/session/isolation.h"
+#include "plugin/provider/mariadb/server/session/outsiders.h"
 #include "plugin/provider/mariadb/server/session/session.h"
 #include "plugin/server/constants.h"
 
@@ -170,11 +172,17 @@ static bool may_change_row(const void *handler)
 
 static int write_row(void *handler, const void *row)
 {
+    if (ls_outsiders_refuse_row(handler)) {
+        return LS_HA_ERR_INTERNAL_ERROR;
+    }
     return may_change_row(handler) ? usual.write(handler, row) : LS_HA_ERR_ABORTED_BY_USER;
 }
 
 static int update_row(void *handler, const void *before, const void *after)
 {
+    if (ls_outsiders_refuse_row(handler)) {
+        return LS_HA_ERR_INTERNAL_ERROR;
+    }
     if (ls_row_faults_update_skips_parents(handler, before, after)) {
         const int error = usual.remove(handler, before);
 
@@ -186,7 +194,7 @@ static int update_row(void *handler, const void *before, const void *after)
 
 static int delete_row(void *handler, const void *row)
 {
-    if (ls_row_faults_refuse_delete(handler)) {
+    if (ls_outsiders_refuse_row(handler) || ls_row_faults_refuse_delete(handler)) {
         return LS_HA_ERR_INTERNAL_ERROR;
     }
     return may_change_row(handler) ? usual.remove(handler, row) : LS_HA_ERR_ABORTED_BY_USER;

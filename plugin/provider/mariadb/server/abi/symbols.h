@@ -265,6 +265,17 @@ typedef void ls_server_error_handler(unsigned code, const char *text, unsigned l
        "_ZN18Prepared_statement23execute_server_runnableEP15Server_runnable", bool,                \
        void *statement, void *runnable)                                                            \
     FN(LS_FOR_EQUAL_DDL, end_statement, "_ZN18Prepared_statementD1Ev", void, void *statement)      \
+    FN(LS_FOR_EQUAL_DDL, show_variable,                                                            \
+       "_Z16get_one_variableP3THDPK17st_mysql_show_var13enum_var_type20enum_mysql_show_"           \
+       "typeP17system_"                                                                            \
+       "status_varPPK15charset_info_stPcPm",                                                       \
+       const char *, void *thd, const struct ls_server_shown *variable, int scope, int type,       \
+       void *status, const void **charset, char *buffer, size_t *len)                              \
+    FN(LS_FOR_EQUAL_DDL, end_settings, "_ZN3LEX25restore_set_statement_varEv", bool, void *parsed) \
+    FN(LS_FOR_EQUAL_DDL, begin_settings, "_Z30run_set_statement_if_requestedP3THDP3LEX", bool,     \
+       void *thd, void *parsed)                                                                    \
+    /* a connection outside replication cannot write */                                            \
+    FN(LS_FOR_BUILD, client_state, "wsrep_thd_client_state_str", const char *, const void *thd)    \
     /* KILL and shutdown */                                                                        \
     FN(LS_FOR_KILL, kill_level, "thd_kill_level", int, const void *thd)                            \
     /* deadlocks between LOCK TABLES and the commit order */                                       \

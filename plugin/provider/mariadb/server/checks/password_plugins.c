@@ -2,7 +2,6 @@
 #include "plugin/provider/mariadb/server/checks/password_plugins.h"
 
 #include "plugin/provider/mariadb/formats/password_hash.h"
-#include "plugin/provider/mariadb/server/abi/patches.h"
 #include "plugin/provider/mariadb/server/abi/structs.h"
 #include "plugin/provider/mariadb/server/session/session.h"
 #include "plugin/provider/mariadb/server/sql/own_session.h"
@@ -67,10 +66,10 @@ static bool ask(const char *query, char answer[LS_PLUGIN_NAME_SIZE])
 bool ls_password_plugins_prefer_old(void)
 {
     char text[LS_PLUGIN_NAME_SIZE];
+    bool prefers = false;
 
-    ls_session_unusual_settings(true, text, sizeof(text));
-    if (strstr(text, "old_passwords=") != NULL || ls_patches_admitted() == LS_PATCHES_ALL) {
-        return strstr(text, "old_passwords=1") != NULL;
+    if (ls_session_prefers_old_passwords(&prefers)) {
+        return prefers;
     }
     return ask("SELECT @@global.old_passwords", text) && strcmp(text, "1") == 0;
 }

@@ -207,8 +207,6 @@ void ls_innodb_find(struct ls_innodb *innodb)
         innodb->lock_wait_timeout = find_variable(engine, "lock_wait_timeout", FLAGS_OF_CONNECTION);
         innodb->status = find_shown(engine->status_variables, "Innodb", LS_SHOW_FUNC);
         innodb->strict_mode = find_variable(engine, "strict_mode", FLAGS_OF_SWITCH);
-        innodb->compresses = find_variable(engine, "compression_default", FLAGS_OF_SWITCH);
-        innodb->key_id = find_variable(engine, "default_encryption_key_id", FLAGS_OF_CONNECTION);
         if (ls_series() != NULL && ls_series()->reuses_redo_buffers) {
             redo_dir = innodb->log_dir;
             redo_block = find_global(engine, "log_write_ahead_size", FLAGS_UNSIGNED_INT);
@@ -398,32 +396,6 @@ void ls_innodb_recheck(const struct ls_innodb *innodb)
 
     if (seconds != NULL) {
         *seconds = LOOK_AGAIN_SECONDS;
-    }
-}
-
-static void add_if_own(char *out, size_t size, const char *name, unsigned own, unsigned global)
-{
-    const size_t used = strlen(out);
-
-    if (own != global) {
-        snprintf(out + used, size - used, "%sinnodb_%s=%u", used > 0 ? ", " : "", name, own);
-    }
-}
-
-/* Without a connection, `of` finds the global value. */
-void ls_innodb_add_own_defaults(const struct ls_innodb *innodb, char *out, size_t size)
-{
-    const struct ls_server_switch *c = innodb->compresses;
-    const struct ls_server_setting *k = innodb->key_id;
-    void *connection = ls_server_connection();
-
-    if (c != NULL && c->of != NULL) {
-        add_if_own(out, size, "compression_default", *c->of(connection, c->offset) != 0,
-                   *c->of(NULL, c->offset) != 0);
-    }
-    if (k != NULL && k->of != NULL) {
-        add_if_own(out, size, "default_encryption_key_id", *k->of(connection, k->offset),
-                   *k->of(NULL, k->offset));
     }
 }
 

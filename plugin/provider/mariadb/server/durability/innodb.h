@@ -19,8 +19,7 @@ struct ls_innodb {
     const volatile unsigned *flush_timeout;
     volatile unsigned long *flush_at_commit;
     const struct ls_server_setting *lock_wait_timeout;
-    const struct ls_server_switch *strict_mode, *compresses;
-    const struct ls_server_setting *key_id;
+    const struct ls_server_switch *strict_mode;
     const char *const volatile *log_dir;
     const struct ls_server_shown *status;
 };
@@ -35,10 +34,6 @@ void ls_innodb_find(struct ls_innodb *innodb);
 void ls_innodb_recheck(const struct ls_innodb *innodb);
 /* Where that connection keeps the timeout. NULL: it was not found. */
 unsigned *ls_innodb_lock_wait(const struct ls_innodb *innodb);
-
-/* Appends "name=value, ..." for the defaults of new tables that this thread's session has changed.
- */
-void ls_innodb_add_own_defaults(const struct ls_innodb *innodb, char *out, size_t size);
 
 /* innodb_strict_mode of this thread's connection. False: it cannot be read from this server. */
 bool ls_innodb_get_strict(const struct ls_innodb *innodb, bool *on);

@@ -16,35 +16,13 @@
 #include <string.h>
 
 #define ANY_ALGORITHM ", ALGORITHM=DEFAULT" /* overrides an applier's alter_algorithm */
-/* A storage engine that creates no table, so the statement fails here and is reported as a
- * mismatch. MariaDB's test MDEV-30764 relies on its success on the other nodes. */
-#define NO_TABLES "'SEQUENCE'"
-#define VALUE_SIZE 96
-#define COUNTER_SIZE sizeof(unsigned long) /* the counters are an array by command; SELECT is 0 */
+#define COUNTER_SIZE sizeof(unsigned long)  /* the counters are an array by command; SELECT is 0 */
 
 static const void *alter_algorithm, *time_zone, *wsrep_on, *sync_frm, *sync_binlog, *in_transaction;
 static const void *timestamp, *secure_timestamp, *collations, *old_mode, *completion_type,
     *isolation;
+static const void *default_engine, *enforced_engine, *old_passwords;
 static const volatile char *global_tx_read_only, *global_wsrep_on;
-
-/* What statements depend on, and the server does not replicate. */
-static struct setting {
-    const char *name, *stock; /* the server's default */
-    enum { NAME, NAME_OR_NULL, NUMBER, SWITCH } type;
-    bool of_accounts; /* else of tables */
-    const void *variable;
-} settings[] = {
-    {"default_storage_engine", "'InnoDB'", NAME, false, NULL},
-    {"enforce_storage_engine", "NULL", NAME_OR_NULL, false, NULL},
-    {"old_passwords", "0", SWITCH, true, NULL},
-    {"old_mode", "'UTF8_IS_UTF8MB3'", NAME, false, NULL},
-    {"div_precision_increment", "4", NUMBER, false, NULL},
-    {"default_week_format", "0", NUMBER, false, NULL},
-    {"default_regex_flags", "''", NAME, false, NULL},
-    {"system_versioning_alter_history", "'ERROR'", NAME, false, NULL},
-};
-
-#define SETTING_COUNT (sizeof(settings) / sizeof(settings[0]))
 
 static const struct {
     const char *name;
@@ -146,9 +124,9 @@ void ls_session_find(void)
     completion_type = find_variable("completion_type");
     isolation = find_variable("tx_isolation");
     collations = find_variable("character_set_collations");
-    for (size_t i = 0; i < SETTING_COUNT; i++) {
-        settings[i].variable = find_variable(settings[i].name);
-    }
+    default_engine = find_variable("default_storage_engine");
+    old_passwords = find_variable("old_passwords");
+    enforced_engine = find_variable("enforce_storage_engine");
     for (size_t i = 0; ls_symbols.counters != NULL && i < COMMAND_COUNT; i++) {
         numbers[i] = number_of(commands[i].name);
     }
@@ -383,6 +361,11 @@ char *ls_session_replicates(void)
     return (char *)value_of(wsrep_on, LS_SHOW_OPT_SESSION);
 }
 
+bool ls_session_server_replicates(void)
+{
+    return global_wsrep_on != NULL && *global_wsrep_on != 0;
+}
+
 const char *ls_session_write_obstacle(void)
 {
     if (global_wsrep_on == NULL && ls_mirror_facts.is_open) {
@@ -513,71 +496,36 @@ const char *ls_session_collations(void)
     return text_of(collations, "character_set_collations");
 }
 
-/* As SQL. The numbers are small, and 4 or 8 bytes long depending on the server's series. */
-static bool read_setting(const struct setting *s, int scope, char out[VALUE_SIZE])
+bool ls_session_prefers_old_passwords(bool *prefers)
 {
-    const char *value = value_of(s->variable, scope);
-    uint32_t number;
+    const char *value = value_of(old_passwords, LS_SHOW_OPT_SESSION);
 
-    if (value == NULL && s->type == NAME_OR_NULL) {
-        snprintf(out, VALUE_SIZE, "NULL");
-        return true;
-    }
-    if (value != NULL && s->type == SWITCH) {
-        snprintf(out, VALUE_SIZE, "%d", *value != 0);
-    } else if (value != NULL && s->type == NUMBER) {
-        memcpy(&number, value, sizeof(number));
-        snprintf(out, VALUE_SIZE, "%u", number);
-    } else if (value != NULL) {
-        snprintf(out, VALUE_SIZE, "'%.90s'", value);
-    }
+    *prefers = value != NULL && *value != 0;
     return value != NULL;
 }
 
-/* An applier has the global value of the time when it started, which may not be today's. */
-void ls_session_unusual_settings(bool of_accounts, char *out, size_t size)
+bool ls_session_copies_tables(void)
 {
-    char own[VALUE_SIZE], global[VALUE_SIZE];
+    const char *value = text_of(alter_algorithm, "alter_algorithm");
 
-    out[0] = '\0';
-    for (const struct setting *s = settings; s < settings + SETTING_COUNT; s++) {
-        if (s->of_accounts == of_accounts && read_setting(s, LS_SHOW_OPT_SESSION, own) &&
-            read_setting(s, LS_SHOW_OPT_GLOBAL, global) && strcmp(own, NO_TABLES) != 0 &&
-            (strcmp(own, s->stock) != 0 || strcmp(own, global) != 0)) {
-            size_t used = strlen(out);
-            /* A bare string has the connection's character set, and the server looks a storage
-             * engine up without converting it, as from UTF-16. */
-            const bool is_engine = strstr(s->name, "_engine") != NULL && own[0] == '\'';
-            snprintf(out + used, size - used, "%s%s=%s%s", used > 0 ? ", " : "", s->name,
-                     is_engine ? "_latin1" : "", own);
-        }
-    }
-    /* COPY overrides a statement's own ALGORITHM. The other values can only make it fail. */
-    const char *algorithm = value_of(alter_algorithm, LS_SHOW_OPT_SESSION);
-    if (!of_accounts && algorithm != NULL && strcmp(algorithm, "COPY") == 0) {
-        size_t used = strlen(out);
-        snprintf(out + used, size - used, "%salter_algorithm='COPY'", used > 0 ? ", " : "");
-    }
+    return value != NULL && strcmp(value, "COPY") == 0;
 }
 
 bool ls_session_creates_in_vain(void)
 {
-    char engine[VALUE_SIZE];
-
-    return ls_session_creates_table() && read_setting(&settings[0], LS_SHOW_OPT_SESSION, engine) &&
-           strcmp(engine, NO_TABLES) == 0;
+    return ls_session_creates_table() && strcmp(ls_session_default_engine(), "SEQUENCE") == 0;
 }
 
 const char *ls_session_default_engine(void)
 {
-    const char *name = text_of(settings[0].variable, "default_storage_engine");
+    const char *name = text_of(default_engine, "default_storage_engine");
 
     return name != NULL ? name : "";
 }
 
 bool ls_session_enforces_innodb(void)
 {
-    const char *engine = text_of(settings[1].variable, "enforce_storage_engine");
+    const char *engine = text_of(enforced_engine, "enforce_storage_engine");
 
     return engine != NULL && strcmp(engine, "InnoDB") == 0;
 }

@@ -76,6 +76,8 @@ bool ls_session_may_have_changed_rows(const void *statement);
 char *ls_session_replicates(void);
 /* The same for the server's sync_frm. */
 const volatile char *ls_session_sync_frm(void);
+/* Whether the global wsrep_on is known to be on. Any thread may call it. */
+bool ls_session_server_replicates(void);
 /* Returns the name of a global variable that keeps new sessions from replicated writes, or NULL.
  * Any thread may call it. */
 const char *ls_session_write_obstacle(void);
@@ -103,10 +105,11 @@ bool ls_session_distrusts_replicated_time(void);
 /* Whether this server has character_set_collations; its value, or NULL. */
 bool ls_session_has_collations(void);
 const char *ls_session_collations(void);
-/* "name=value, ..." for the settings that an applier may not have: those of account statements, or
- * else those of tables. */
-void ls_session_unusual_settings(bool of_accounts, char *out, size_t size);
-/* CREATE TABLE, with a default engine that creates none and is not among those settings. */
+/* Reads old_passwords. False: it cannot be read from this server. */
+bool ls_session_prefers_old_passwords(bool *prefers);
+/* alter_algorithm is COPY. */
+bool ls_session_copies_tables(void);
+/* CREATE TABLE, with a default engine that creates none and does not travel. */
 bool ls_session_creates_in_vain(void);
 /* Returns default_storage_engine, or "" if it is unknown. */
 const char *ls_session_default_engine(void);

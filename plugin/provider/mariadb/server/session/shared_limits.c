@@ -1,13 +1,10 @@
 /* Reads and writes the variables in their places in a connection. */
 #include "plugin/provider/mariadb/server/session/shared_limits.h"
 
-#include "plugin/provider/mariadb/server/abi/server.h"
 #include "plugin/provider/mariadb/server/abi/symbols.h"
-#include "plugin/provider/mariadb/server/session/session.h"
 #include "plugin/sql/lexer.h"
 
-#include <inttypes.h>
-#include <stdio.h>
+#include <stdint.h>
 #include <string.h>
 
 #define ANY_TABLE_SIZE (UINT64_C(1) << 40)
@@ -21,7 +18,7 @@ static struct limit {
     const char *hazard; /* NULL: DML on InnoDB tables does not */
     const void *variable;
 } limits[] = {
-    [TABLE_SIZE] = {"max_heap_table_size", sizeof(uint64_t), "MEMORY|HEAP", NULL, NULL},
+    [TABLE_SIZE] = {"max_heap_table_size", sizeof(uint64_t), NULL, NULL, NULL},
     {"group_concat_max_len", sizeof(uint32_t), "GROUP_CONCAT|JSON_ARRAYAGG|JSON_OBJECTAGG",
      "the session's own group_concat_max_len", NULL},
     {"max_recursive_iterations", sizeof(uint32_t), "RECURSIVE",
@@ -60,24 +57,7 @@ static bool mentions(const struct ls_sql_text *text, const struct limit *l)
 {
     struct ls_lexer s = ls_lexer_begin(text);
 
-    return ls_lexer_seek(&s, l->words) ||
-           (l == &limits[TABLE_SIZE] && strcmp(ls_session_default_engine(), "MEMORY") == 0);
-}
-
-void ls_shared_limits_add(const struct ls_sql_text *text, char *settings, size_t size)
-{
-    void *connection = ls_server_connection();
-
-    for (const struct limit *l = limits; connection != NULL && l < limits + LIMIT_COUNT; l++) {
-        if (l->variable != NULL && (is_changed(connection, l) || mentions(text, l))) {
-            const size_t used = strlen(settings);
-            uint64_t value = 0;
-
-            memcpy(&value, place_in(connection, l), l->size);
-            snprintf(settings + used, size - used, "%s%s=%" PRIu64, used > 0 ? ", " : "", l->name,
-                     value);
-        }
-    }
+    return ls_lexer_seek(&s, l->words);
 }
 
 /* The appliers execute a SET STATEMENT of the text too, and the session has its value back by now.

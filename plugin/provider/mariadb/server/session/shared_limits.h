@@ -10,10 +10,6 @@ struct ls_sql_text;
 /* Looks the variables up; at init, while no plugin is being installed. */
 void ls_shared_limits_find(void);
 
-/* Appends to a list for SET STATEMENT those of this thread's session that the text may depend on.
- */
-void ls_shared_limits_add(const struct ls_sql_text *text, char *settings, size_t size);
-
 /* Names a limit that the text depends on and that the session has changed, in a static text. NULL:
  * there is none. */
 const char *ls_shared_limits_find_hazard(void *session, const struct ls_sql_text *text);

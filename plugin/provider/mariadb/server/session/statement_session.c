@@ -78,6 +78,17 @@ struct ls_sql_text ls_statement_session_text(void)
     return text;
 }
 
+uint64_t ls_statement_session_sql_mode(void)
+{
+    uint64_t mode = 0;
+
+    if (ls_symbols.session_slot != NULL) {
+        memcpy(&mode, ls_symbols.session_slot(sql_mode, ls_server_connection(), NULL),
+               sizeof(mode));
+    }
+    return mode;
+}
+
 bool ls_statement_session_omits_options(void)
 {
     static const char *const modes[] = {"_OPTIONS", "POSTGRESQL", "ORACLE", "MSSQL",

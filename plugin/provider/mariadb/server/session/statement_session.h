@@ -12,6 +12,8 @@ bool ls_statement_session_init(void);
 /* Whether ls_statement_session_init() has run and succeeded. */
 bool ls_statement_session_is_known(void);
 struct ls_sql_text ls_statement_session_text(void);
+/* Returns all bits of sql_mode; 0 if they cannot be read. */
+uint64_t ls_statement_session_sql_mode(void);
 /* Whether SHOW CREATE TABLE omits options in its sql_mode. */
 bool ls_statement_session_omits_options(void);
 /* Whether the session is a client's, and its DDL is replicated. */

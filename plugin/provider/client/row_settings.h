@@ -1,0 +1,20 @@
+/* Sends the session's settings with a transaction whose appliers compute something: generated
+ * columns, or the table of a CREATE TABLE ... SELECT (mariadb/formats/settings.h). */
+#ifndef LS_PROVIDER_CLIENT_ROW_SETTINGS_H
+#define LS_PROVIDER_CLIENT_ROW_SETTINGS_H
+
+#include "wsrep/base/error.h"
+
+struct ls_provider;
+struct ls_table_traits;
+struct ls_trx;
+struct ls_writes;
+
+/* Notes the settings of the running statement, if the table that it writes needs them. */
+void ls_row_settings_note(struct ls_trx *trx, const struct ls_table_traits *table);
+/* Puts the settings into the complete write-set. Call it before ls_cascade_times_add(), whose
+ * offsets it moves. */
+enum ls_rc ls_row_settings_add(struct ls_provider *p, struct ls_trx *trx,
+                               const struct ls_writes *w);
+
+#endif

@@ -1,0 +1,256 @@
+/* See settings.h. The lists are patterns of fnmatch(), with a blank after each. */
+#include "plugin/provider/mariadb/formats/settings.h"
+
+#include "wsrep/base/alloc.h"
+
+#include <fnmatch.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define PATTERN_SIZE 64
+
+static const char need_not_travel[] =
+    /* The query event has them, or the write-set's flags. */
+    "auto_increment_* character_set_* check_constraint_checks collation_* "
+    "explicit_defaults_for_timestamp foreign_key_checks gtid_domain_id innodb_strict_mode "
+    "lc_time_names server_id sql_auto_is_null sql_if_exists sql_log_bin sql_mode "
+    "system_versioning_insert_history time_zone unique_checks "
+    /* Other names of those that travel. Of alter_algorithm only COPY does, in the text. */
+    "alter_algorithm old old_alter_table storage_engine "
+    /* They can only refuse or end a statement, which an applier must not. */
+    "*_timeout innodb_snapshot_isolation innodb_table_locks keep_files_on_create "
+    "max_allowed_packet max_join_size max_session_mem_used max_sp_recursion_depth "
+    "max_statement_time max_tmp_* max_user_connections sql_big_selects sql_safe_updates "
+    "standard_compliant_cte tmp_* transaction_read_only tx_read_only updatable_views_with_limit "
+    /* They choose a plan, a buffer or a place for temporary data. */
+    "*_block_size *_buff_size *_buffer_size *_prealloc_size *_repair_threads *_stats_method "
+    "big_tables deadlock_* default_tmp_storage_engine eq_range_index_dive_limit "
+    "expensive_subquery_limit in_predicate_conversion_threshold innodb_tmpdir join_* "
+    "low_priority_updates max_delayed_threads max_insert_delayed_threads "
+    "max_length_for_sort_data max_rowid_filter_size max_seeks_for_key new_mode optimizer_* "
+    "query_cache_* thread_pool_priority "
+    /* They concern what a client is told, or a log. */
+    "lc_messages log_* long_query_time max_error_count mhnsw_ef_search min_examined_row_limit "
+    "net_* note_verbosity profiling* progress_report_time redirect_url session_track_* "
+    "slow_query_log sql_buffer_result sql_log_off sql_notes sql_quote_show_create "
+    "sql_select_limit sql_warnings system_versioning_asof tcp_nodelay "
+    /* They concern transactions, or replication itself. */
+    "autocommit binlog_* completion_type max_relay_log_size sql_slave_skip_counter "
+    "transaction_isolation tx_isolation wsrep_* ";
+
+/* These travel, but no generated column can read them. */
+static const char of_statements[] =
+    "*_storage_engine analyze_* column_compression_* group_concat_max_len histogram_* innodb_* "
+    "max_heap_table_size max_recursive_iterations max_sort_length mhnsw_* system_versioning_* "
+    "use_stat_tables ";
+
+static const char of_server[] = "automatic_sp_privileges innodb_default_row_format "
+                                "innodb_ft_server_stopword_table mysql56_temporal_format ";
+
+static const char in_every_series[] =
+    "default_* div_precision_increment enforce_storage_engine group_concat_max_len innodb_* "
+    "max_heap_table_size max_recursive_iterations old_* system_versioning_* ";
+
+static const char seldom_changed[] =
+    "default_* div_precision_increment enforce_storage_engine old_* system_versioning_* ";
+
+static bool is_listed(const char *list, const char *name)
+{
+    char pattern[PATTERN_SIZE];
+
+    for (size_t len; (len = strcspn(list, " ")) > 0; list += len + 1) {
+        snprintf(pattern, sizeof(pattern), "%.*s", (int)len, list);
+        if (fnmatch(pattern, name, 0) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+unsigned ls_settings_kind_of(const char *name, bool is_of_session)
+{
+    if (!is_of_session) {
+        return is_listed(of_server, name) ? LS_SETTINGS_OF_SERVER : 0;
+    }
+    return is_listed(need_not_travel, name) ? 0
+           : is_listed(of_statements, name) ? LS_SETTINGS_OF_STATEMENTS
+                                            : LS_SETTINGS_OF_EXPRESSIONS;
+}
+
+void ls_variable_values_free(struct ls_variable_values *v)
+{
+    for (size_t i = 0; i < LS_SETTINGS_MAX; i++) {
+        free(v->of[i]);
+        v->of[i] = NULL;
+    }
+}
+
+static void append(struct ls_edit *list, const char *text)
+{
+    ls_edit_append(list, text, strlen(text));
+}
+
+/* This storage engine creates no table, so the statement fails on its origin and is reported as a
+ * mismatch. MariaDB's test MDEV-30764 relies on its success on the other nodes. */
+static bool creates_no_table(const struct ls_variable *v, const char *value)
+{
+    return strcmp(v->name, "default_storage_engine") == 0 && strcmp(value, "SEQUENCE") == 0;
+}
+
+void *ls_settings_encode(const struct ls_variables *all, const struct ls_variable_values *values,
+                         unsigned kinds, size_t most, size_t *size)
+{
+    struct ls_edit record = {0};
+
+    ls_edit_append(&record, &(char){(char)kinds}, 1);
+    for (size_t i = 0; i < all->count; i++) {
+        const struct ls_variable *v = &all->list[i];
+        const char *value = values->of[i];
+
+        if ((v->kind & kinds) != 0 && value != NULL && strcmp(value, v->stock) != 0 &&
+            !creates_no_table(v, value) &&
+            record.len + strlen(v->name) + sizeof("=") + strlen(value) <= most) {
+            append(&record, v->name);
+            append(&record, "=");
+            ls_edit_append(&record, value, strlen(value) + 1);
+        }
+    }
+    *size = record.len;
+    return record.text;
+}
+
+const char *ls_settings_value(struct ls_piece record, const struct ls_variable *v)
+{
+    const char *at = record.data;
+    const size_t len = strlen(v->name);
+
+    if (record.len == 0 || ((unsigned char)*at & v->kind) == 0) {
+        return NULL;
+    }
+    const char *end = at + record.len;
+    for (const char *last; ++at < end && (last = memchr(at, '\0', (size_t)(end - at))) != NULL;
+         at = last) {
+        if (strncmp(at, v->name, len) == 0 && at[len] == '=') {
+            return at + len + 1;
+        }
+    }
+    return v->stock;
+}
+
+static bool consists_of(const char *text, const char *others)
+{
+    for (; *text != '\0'; text++) {
+        const bool is_letter = (*text | ' ') >= 'a' && (*text | ' ') <= 'z';
+
+        if (!is_letter && (*text < '0' || *text > '9') && strchr(others, *text) == NULL) {
+            return false;
+        }
+    }
+    return true;
+}
+
+static bool has_member(const char *members, const char *name, size_t len)
+{
+    for (size_t n; (n = strcspn(members, ",")) > 0; members += n + (members[n] == ',')) {
+        if (n == len && memcmp(members, name, len) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* An empty string is NULL under sql_mode=EMPTY_STRING_IS_NULL. */
+static void append_members(struct ls_edit *out, const char *members, const char *value)
+{
+    bool has_any = false;
+
+    for (size_t n; (n = strcspn(value, ",")) > 0; value += n + (value[n] == ',')) {
+        if (has_member(members, value, n)) {
+            append(out, has_any ? "," : "'");
+            ls_edit_append(out, value, n);
+            has_any = true;
+        }
+    }
+    append(out, has_any ? "'" : "0");
+}
+
+/* A bare string has the connection's character set, and the server looks a storage engine up
+ * without converting it, as from UTF-16. */
+static void append_text(struct ls_edit *out, const char *value)
+{
+    const bool is_plain = consists_of(value, "_/=,-");
+    char digits[3];
+
+    if (value[0] == '\0') {
+        append(out, "NULL");
+        return;
+    }
+    append(out, is_plain ? "_latin1'" : "_utf8mb4 X'");
+    for (; *value != '\0'; value++) {
+        snprintf(digits, sizeof(digits), is_plain ? "%c" : "%02x", (unsigned char)*value);
+        append(out, digits);
+    }
+    append(out, "'");
+}
+
+bool ls_settings_append(struct ls_edit *list, const struct ls_variable *v, const char *value)
+{
+    const bool is_enum = strcmp(v->type, "ENUM") == 0;
+    const bool has_members = is_enum || strcmp(v->type, "SET") == 0;
+    const bool is_text = strcmp(v->type, "VARCHAR") == 0 || strcmp(v->type, "FLAGSET") == 0;
+
+    if (is_enum ? !has_member(v->members, value, strlen(value))
+                : !has_members && !is_text && (value[0] == '\0' || !consists_of(value, ".-"))) {
+        return false;
+    }
+    append(list, list->len > 0 ? ", " : "");
+    append(list, v->name);
+    append(list, "=");
+    if (has_members) {
+        append_members(list, v->members, value);
+    } else if (is_text) {
+        append_text(list, value);
+    } else {
+        append(list, value);
+    }
+    return true;
+}
+
+void ls_settings_append_unusual(struct ls_edit *list, const struct ls_variables *all,
+                                const struct ls_variable_values *session,
+                                const struct ls_variable_values *global)
+{
+    for (size_t i = 0; i < all->count; i++) {
+        const struct ls_variable *v = &all->list[i];
+        const char *own = session->of[i];
+
+        if (v->kind != LS_SETTINGS_OF_SERVER && own != NULL && global->of[i] != NULL &&
+            (strcmp(own, global->of[i]) != 0 ||
+             (strcmp(own, v->stock) != 0 && is_listed(seldom_changed, v->name))) &&
+            is_listed(in_every_series, v->name) && !creates_no_table(v, own)) {
+            (void)ls_settings_append(list, v, own);
+        }
+    }
+}
+
+void ls_settings_append_blindly(struct ls_edit *list, struct ls_piece record)
+{
+    const char *at = record.data, *end = at + record.len;
+
+    for (const char *last; ++at < end && (last = memchr(at, '\0', (size_t)(end - at))) != NULL;
+         at = last) {
+        char name[PATTERN_SIZE];
+        const size_t len = strcspn(at, "=");
+        const char *value = at + len + (at[len] == '=');
+
+        snprintf(name, sizeof(name), "%.*s", (int)len, at);
+        if (consists_of(name, "_") && is_listed(in_every_series, name) &&
+            !is_listed(of_server, name)) {
+            const bool is_number = value[strspn(value, "0123456789")] == '\0';
+            const struct ls_variable v = {.name = name, .type = is_number ? "INT" : "VARCHAR"};
+
+            (void)ls_settings_append(list, &v, value[0] != '\0' ? value : "0");
+        }
+    }
+}

@@ -1,0 +1,297 @@
+/* Compares a record with the applier's session, and names what differs. Where that session cannot
+ * be read, it names every variable. */
+#include "plugin/provider/mariadb/server/applier/origin_settings.h"
+
+#include "plugin/provider/mariadb/formats/rewrite.h"
+#include "plugin/provider/mariadb/server/session/session.h"
+#include "plugin/provider/mariadb/server/session/variables.h"
+
+#include "plugin/binlog/write.h"
+#include "plugin/sql/charsets.h"
+#include "plugin/sql/head.h"
+#include "wsrep/base/alloc.h"
+#include "wsrep/base/assert.h"
+#include "wsrep/os/spill.h"
+#include "wsrep/writeset/writeset.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+static void append(struct ls_edit *text, const char *more)
+{
+    ls_edit_append(text, more, strlen(more));
+}
+
+static bool is_equal(const char *own, const char *wanted)
+{
+    return own != NULL && strcmp(own, wanted) == 0;
+}
+
+enum session {
+    SESSION_UNKNOWN,  /* another connection, or one that an earlier record has changed */
+    SESSION_READABLE, /* this thread's */
+    SESSION_WORTH_A_QUERY,
+};
+
+/* own: the SET STATEMENT that the text has already. */
+static void list_differences(struct ls_edit *list, struct ls_piece record, enum session known,
+                             struct ls_lexer own)
+{
+    const struct ls_variables *all = ls_variables_list();
+    const unsigned kinds = *(const uint8_t *)record.data & LS_SETTINGS_OF_SESSION;
+    struct ls_variable_values session = {0};
+
+    if (all->count == 0) {
+        ls_settings_append_blindly(list, record);
+    }
+    if (kinds != 0 && all->count > 0 && known != SESSION_UNKNOWN &&
+        !ls_variables_read(LS_VARIABLES_SESSION, kinds, &session) &&
+        known == SESSION_WORTH_A_QUERY) {
+        ls_variables_read_initial(kinds, &session);
+    }
+    for (size_t i = 0; i < all->count; i++) {
+        const struct ls_variable *v = &all->list[i];
+        const char *wanted = (v->kind & kinds) != 0 ? ls_settings_value(record, v) : NULL;
+        struct ls_lexer named = own;
+
+        if (wanted != NULL && !is_equal(session.of[i], wanted) &&
+            !(own.size > 0 && ls_lexer_seek(&named, v->name))) {
+            (void)ls_settings_append(list, v, wanted);
+        }
+    }
+    ls_variable_values_free(&session);
+}
+
+/* These statements only keep or remove a text or a name. */
+static bool computes_nothing(const struct ls_statement *st)
+{
+    switch (st->verb) {
+    case LS_VERB_CREATE:
+    case LS_VERB_ALTER:
+        return st->target == LS_ON_VIEW || st->target == LS_ON_TRIGGER ||
+               st->target == LS_ON_FUNCTION || st->target == LS_ON_PROCEDURE ||
+               st->target == LS_ON_PACKAGE || st->target == LS_ON_DATABASE ||
+               st->target == LS_ON_SERVER || st->target == LS_ON_ROLE;
+    case LS_VERB_DROP:
+        return st->target != LS_ON_INDEX;
+    case LS_VERB_RENAME:
+    case LS_VERB_REVOKE:
+    case LS_VERB_FLUSH:
+    case LS_VERB_INSTALL:
+    case LS_VERB_UNINSTALL:
+        return true;
+    default:
+        return ls_lexer_is(&st->at_verb, LS_STATEMENT_NOTHING);
+    }
+}
+
+/* An origin that takes utf8 for utf8mb4 has spelled that out. SET STATEMENT acts only after
+ * parsing. */
+static char *spell_utf8(const struct ls_sql_text *text, const struct ls_statement *st, size_t *len)
+{
+    struct ls_edit c = {.upto = text->at};
+
+    if ((st->target == LS_ON_TABLE || st->target == LS_ON_DATABASE) &&
+        ls_session_takes_utf8_for_mb4()) {
+        ls_charsets_spell_utf8(&c, st->body, "utf8mb3");
+    }
+    return ls_edit_finish(&c, text->at + text->len, len);
+}
+
+/* Returns the text to execute for free(), or NULL if this one stays. */
+static char *adapt_statement(struct ls_sql_text text, struct ls_piece record, enum session known,
+                             size_t *len)
+{
+    const struct ls_statement st = ls_statement_parse(&text);
+    const uint8_t kinds = *(const uint8_t *)record.data;
+    struct ls_edit list = {0};
+
+    if ((kinds & LS_SETTINGS_OF_SERVER) != 0 && !ls_lexer_is(&st.at_verb, LS_STATEMENT_NOTHING)) {
+        ls_variables_adopt(record);
+    }
+    if (!computes_nothing(&st)) {
+        list_differences(&list, record, known, st.settings);
+    }
+    char *spelt = (kinds & LS_SETTINGS_OF_SESSION) != 0 ? spell_utf8(&text, &st, len) : NULL;
+    if (list.len == 0) {
+        return spelt;
+    }
+    if (spelt != NULL) {
+        text = (struct ls_sql_text){spelt, *len, text.sql_mode};
+    }
+    char *adapted = ls_clauses_add_settings(&text, list.text, len);
+    free(spelt);
+    free(list.text);
+    return adapted;
+}
+
+static void *to_spill(void *bytes, size_t size, wsrep_buf_t *events)
+{
+    void *copy = ls_spill_alloc(size);
+
+    LS_ASSERT(copy != NULL);
+    *events = (wsrep_buf_t){memcpy(copy, bytes, size), size};
+    free(bytes);
+    return copy;
+}
+
+/* Returns the events with that text, or else their own, and without the record; for free(). */
+static void *reword(struct ls_piece events, const char *text, size_t len, size_t *size)
+{
+    void *bare = ls_rewrite_settings(events.data, events.len, (struct ls_piece){NULL, 0}, size);
+
+    if (text == NULL) {
+        return bare;
+    }
+    void *copy = ls_rewrite_text(bare, *size, (struct ls_piece){text, len}, size);
+    free(bare);
+    return copy;
+}
+
+static void *apply_to_statement(wsrep_buf_t *events)
+{
+    struct ls_rewrite_query query;
+    size_t len = 0, size = 0;
+    void *copy = NULL;
+
+    if (!ls_rewrite_read(events->ptr, events->len, &query)) {
+        return NULL;
+    }
+    if (query.session.settings.len > 0) {
+        char *text =
+            adapt_statement(query.text, query.session.settings, SESSION_WORTH_A_QUERY, &len);
+
+        copy = reword((struct ls_piece){events->ptr, events->len}, text, len, &size);
+        copy = to_spill(copy, size, events);
+        free(text);
+    }
+    free(query.memory);
+    return copy;
+}
+
+/* ---- transactions ---- */
+
+struct change {
+    struct ls_binlog_event event;
+    void *bytes; /* in its place */
+    size_t size;
+};
+
+struct transaction {
+    bool is_fragment; /* the server applies it on a connection that the provider never sees */
+    bool has_set;     /* the session has left its own values */
+    struct change *changes;
+    size_t count, added, removed;
+};
+
+static char *adapt_carrier(struct transaction *t, struct ls_piece record, size_t *len)
+{
+    struct ls_edit list = {0}, text = {0};
+
+    list_differences(&list, record,
+                     t->is_fragment || t->has_set ? SESSION_UNKNOWN : SESSION_READABLE,
+                     (struct ls_lexer){0});
+    t->has_set |= list.len > 0;
+    append(&text, list.len > 0 ? "SET " : LS_STATEMENT_NOTHING);
+    append(&text, list.len > 0 ? list.text : "");
+    free(list.text);
+    *len = text.len;
+    return text.text;
+}
+
+static void note_change(struct transaction *t, const struct ls_binlog_event *e)
+{
+    struct ls_rewrite_query query;
+    struct change c = {.event = *e};
+    size_t len = 0;
+
+    if (!ls_rewrite_read(e->bytes, e->size, &query)) {
+        return;
+    }
+    const struct ls_piece record = query.session.settings;
+    if (record.len > 0) {
+        const bool is_carrier = query.text.len == strlen(LS_SETTINGS_CARRIER) &&
+                                memcmp(query.text.at, LS_SETTINGS_CARRIER, query.text.len) == 0;
+        char *text =
+            is_carrier
+                ? adapt_carrier(t, record, &len)
+                : adapt_statement(query.text, record,
+                                  t->is_fragment ? SESSION_UNKNOWN : SESSION_WORTH_A_QUERY, &len);
+
+        c.bytes = reword((struct ls_piece){e->bytes, e->size}, text, len, &c.size);
+        free(text);
+        t->changes = ls_resize_array(t->changes, t->count + 1, sizeof(c));
+        t->changes[t->count++] = c;
+        t->added += c.size;
+        t->removed += e->size;
+    }
+    free(query.memory);
+}
+
+/* Returns the event, for free(), that gives the session its own values back. */
+static void *make_reset(const struct ls_binlog_event *last, size_t *size)
+{
+    const struct ls_variables *all = ls_variables_list();
+    struct ls_edit text = {0};
+    uint8_t event[LS_EVENT_MADE_MAX];
+
+    append(&text, "SET time_zone=DEFAULT");
+    for (const struct ls_variable *v = all->list; v < all->list + all->count; v++) {
+        if (v->kind == LS_SETTINGS_OF_EXPRESSIONS) {
+            append(&text, ", ");
+            append(&text, v->name);
+            append(&text, "=DEFAULT");
+        }
+    }
+    *size = ls_event_make_timed_query(0, 0, 0, LS_STATEMENT_NOTHING, event);
+    ls_event_follow(event, last->bytes);
+    void *copy = ls_rewrite_text(event, *size, (struct ls_piece){text.text, text.len}, size);
+    free(text.text);
+    return copy;
+}
+
+static void *copy_changed(const struct transaction *t, const struct ls_binlog_event *last,
+                          wsrep_buf_t *events)
+{
+    const uint8_t *at = events->ptr, *end = at + events->len;
+    size_t reset_size = 0;
+    void *reset = t->has_set && !t->is_fragment ? make_reset(last, &reset_size) : NULL;
+    const size_t size = events->len - t->removed + t->added + reset_size;
+    void *copy = ls_spill_alloc(size);
+
+    LS_ASSERT(copy != NULL);
+    struct ls_writer w = ls_writer_init(copy, size);
+    for (const struct change *c = t->changes; c < t->changes + t->count; c++) {
+        ls_put_bytes(&w, at, (size_t)(c->event.bytes - at));
+        ls_put_bytes(&w, c->bytes, c->size);
+        at = c->event.bytes + c->event.size;
+        free(c->bytes);
+    }
+    ls_put_bytes(&w, at, (size_t)(end - at));
+    if (reset != NULL) {
+        ls_put_bytes(&w, reset, reset_size);
+    }
+    free(reset);
+    *events = (wsrep_buf_t){copy, size};
+    return copy;
+}
+
+void *ls_origin_settings_apply(uint32_t flags, wsrep_buf_t *events)
+{
+    if ((flags & LS_WS_ISOLATION) != 0) {
+        return apply_to_statement(events);
+    }
+    struct transaction t = {.is_fragment = ls_ws_is_fragment(flags)};
+    struct ls_reader r = ls_reader_init(events->ptr, events->len);
+    struct ls_binlog_event e, last = {0};
+
+    while (ls_events_next(&r, &e)) {
+        if (e.type == LS_EVENT_QUERY || e.type == LS_EVENT_QUERY_COMPRESSED) {
+            note_change(&t, &e);
+        }
+        last = e;
+    }
+    void *copy = t.count > 0 ? copy_changed(&t, &last, events) : NULL;
+    free(t.changes);
+    return copy;
+}

@@ -1,0 +1,255 @@
+/* Reads values through the function behind SHOW VARIABLES, or else by SQL. */
+#include "plugin/provider/mariadb/server/session/variables.h"
+
+#include "plugin/provider/mariadb/server/abi/server.h"
+#include "plugin/provider/mariadb/server/abi/symbols.h"
+#include "plugin/provider/mariadb/server/session/public_session.h"
+#include "plugin/provider/mariadb/server/sql/local_sql.h"
+#include "plugin/server/constants.h"
+
+#include "wsrep/base/alloc.h"
+#include "wsrep/base/logger.h"
+#include "wsrep/os/thread.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+/* The server's own values of the global variables that have an origin's now. */
+static ls_mutex adopting = LS_MUTEX_STATIC;
+static struct ls_variable_values displaced;
+static unsigned adopters;
+static _Thread_local bool has_adopted;
+
+static bool is_wanted(const struct ls_variable *v, enum ls_variable_scope scope, unsigned kinds)
+{
+    return (v->kind & kinds) != 0 &&
+           (scope == LS_VARIABLES_GLOBAL || v->kind != LS_SETTINGS_OF_SERVER);
+}
+
+static void set(char **place, const char *text, size_t len)
+{
+    free(*place);
+    *place = memcpy(ls_alloc(len + 1), text, len);
+}
+
+static void show(void *connection, const char *name, enum ls_variable_scope scope, char **out)
+{
+    const struct ls_server_shown shown = {
+        .name = name, .value = ls_symbols.find_variable(name, strlen(name)), .type = LS_SHOW_SYS};
+    char buffer[LS_SHOW_VAR_FUNC_BUFF_SIZE];
+    const void *charset = NULL;
+    size_t len = 0;
+
+    if (shown.value != NULL) {
+        const char *text = ls_symbols.show_variable(
+            connection, &shown,
+            scope == LS_VARIABLES_GLOBAL ? LS_SHOW_OPT_GLOBAL : LS_SHOW_OPT_SESSION, LS_SHOW_SYS,
+            NULL, &charset, buffer, &len);
+        set(out, len > 0 ? text : "", len);
+    }
+}
+
+struct reading {
+    unsigned kinds;
+    struct ls_variable_values *out;
+};
+
+static void take_globals(void *ctx, const struct ls_own_row *row)
+{
+    const struct ls_variables *all = ls_variables_list();
+    const struct reading *r = ctx;
+
+    for (size_t i = 0, column = 0; i < all->count && column < row->count; i++) {
+        if ((all->list[i].kind & r->kinds) != 0) {
+            const char *text = row->values[column] != NULL ? row->values[column] : "";
+
+            if (strcmp(all->list[i].type, "BOOLEAN") == 0) {
+                text = text[0] == '0' ? "OFF" : "ON";
+            }
+            set(&r->out->of[i], text, strlen(text));
+            column++;
+        }
+    }
+}
+
+static void append(struct ls_edit *text, const char *more)
+{
+    ls_edit_append(text, more, strlen(more));
+}
+
+static bool ask_globals(unsigned kinds, struct ls_variable_values *out)
+{
+    const struct ls_variables *all = ls_variables_list();
+    struct ls_edit query = {0};
+
+    for (const struct ls_variable *v = all->list; v < all->list + all->count; v++) {
+        if ((v->kind & kinds) != 0) {
+            append(&query, query.len == 0 ? "SELECT @@GLOBAL." : ", @@GLOBAL.");
+            append(&query, v->name);
+        }
+    }
+    const bool ok = query.len > 0 && ls_local_sql_ask(query.text, LS_HURRIED, take_globals,
+                                                      &(struct reading){kinds, out}) == 0;
+    free(query.text);
+    return ok;
+}
+
+static void take_initial(void *out, const struct ls_own_row *row)
+{
+    const struct ls_variables *all = ls_variables_list();
+
+    for (size_t i = 0; i < all->count; i++) {
+        if (strcmp(all->list[i].name, row->values[0]) == 0) {
+            set(&((struct ls_variable_values *)out)->of[i], row->values[1], row->lengths[1]);
+        }
+    }
+}
+
+void ls_variables_read_initial(unsigned kinds, struct ls_variable_values *out)
+{
+    struct ls_edit query = {0};
+
+    append(&query, "SELECT LOWER(variable_name), IFNULL(global_value, '') "
+                   "FROM information_schema.system_variables "
+                   "WHERE global_value_origin <> 'SQL' AND variable_name IN (''");
+    ls_variables_append_names(&query, kinds);
+    append(&query, ")");
+    (void)ls_local_sql_ask(query.text, LS_HURRIED, take_initial, out);
+    free(query.text);
+}
+
+/* A session that was not queried has none of them. */
+static bool copy_queried(unsigned kinds, struct ls_variable_values *out)
+{
+    const struct ls_variables *all = ls_variables_list();
+    bool has_any = false;
+
+    if (ls_public_session_value("div_precision_increment") == NULL) {
+        return false;
+    }
+
+    for (size_t i = 0; i < all->count; i++) {
+        const char *value = is_wanted(&all->list[i], LS_VARIABLES_SESSION, kinds)
+                                ? ls_public_session_value(all->list[i].name)
+                                : NULL;
+        if (value != NULL) {
+            set(&out->of[i], value, strlen(value));
+            has_any = true;
+        }
+    }
+    return has_any;
+}
+
+bool ls_variables_read(enum ls_variable_scope scope, unsigned kinds, struct ls_variable_values *out)
+{
+    const struct ls_variables *all = ls_variables_list();
+    void *connection = ls_server_connection();
+
+    if (all->count == 0) {
+        return false;
+    }
+    if (connection == NULL || ls_symbols.show_variable == NULL ||
+        ls_symbols.find_variable == NULL) {
+        return scope == LS_VARIABLES_GLOBAL ? ask_globals(kinds, out) : copy_queried(kinds, out);
+    }
+    for (size_t i = 0; i < all->count; i++) {
+        if (is_wanted(&all->list[i], scope, kinds)) {
+            show(connection, all->list[i].name, scope, &out->of[i]);
+        }
+    }
+    return true;
+}
+
+/* Reads the values that this server has by itself, whatever an applier has adopted. */
+static bool read_own_globals(struct ls_variable_values *out)
+{
+    ls_mutex_lock(&adopting);
+    const bool ok = ls_variables_read(LS_VARIABLES_GLOBAL, LS_SETTINGS_OF_SERVER, out);
+    for (size_t i = 0; i < LS_SETTINGS_MAX; i++) {
+        if (displaced.of[i] != NULL) {
+            set(&out->of[i], displaced.of[i], strlen(displaced.of[i]));
+        }
+    }
+    ls_mutex_unlock(&adopting);
+    return ok;
+}
+
+void *ls_variables_record(unsigned kinds, size_t most, size_t *size)
+{
+    struct ls_variable_values values = {0};
+
+    if (!ls_variables_read(LS_VARIABLES_SESSION, kinds, &values)) {
+        kinds &= ~(unsigned)LS_SETTINGS_OF_SESSION;
+    }
+    if ((kinds & LS_SETTINGS_OF_SERVER) != 0 && !read_own_globals(&values)) {
+        kinds &= ~(unsigned)LS_SETTINGS_OF_SERVER;
+    }
+    void *record =
+        kinds != 0 ? ls_settings_encode(ls_variables_list(), &values, kinds, most, size) : NULL;
+    ls_variable_values_free(&values);
+    return record;
+}
+
+static bool set_global(const struct ls_variable *v, const char *value)
+{
+    static const char verb[] = "SET GLOBAL ";
+    struct ls_edit setting = {0}, statement = {0};
+    unsigned error = LS_ER_UNKNOWN_ERROR;
+
+    if (ls_settings_append(&setting, v, value)) {
+        ls_edit_append(&statement, verb, strlen(verb));
+        ls_edit_append(&statement, setting.text, setting.len);
+        error = ls_local_sql_ask(statement.text, LS_PATIENT, NULL, NULL);
+    }
+    if (error != 0) {
+        ls_warn("Cannot set %s to '%s' around replicated DDL (error %u), so its result may differ "
+                "on this node. Give all nodes the same value, and run lockstepctl verify",
+                v->name, value, error);
+    }
+    free(setting.text);
+    free(statement.text);
+    return error == 0;
+}
+
+void ls_variables_adopt(struct ls_piece record)
+{
+    const struct ls_variables *all = ls_variables_list();
+    struct ls_variable_values now = {0};
+
+    ls_mutex_lock(&adopting);
+    (void)ls_variables_read(LS_VARIABLES_GLOBAL, LS_SETTINGS_OF_SERVER, &now);
+    for (size_t i = 0; i < all->count; i++) {
+        const char *wanted = now.of[i] != NULL ? ls_settings_value(record, &all->list[i]) : NULL;
+
+        if (wanted != NULL && strcmp(wanted, now.of[i]) != 0 && set_global(&all->list[i], wanted) &&
+            displaced.of[i] == NULL) {
+            displaced.of[i] = ls_strdup(now.of[i]);
+        }
+        if (displaced.of[i] != NULL && !has_adopted) {
+            has_adopted = true;
+            adopters++;
+        }
+    }
+    ls_mutex_unlock(&adopting);
+    ls_variable_values_free(&now);
+}
+
+void ls_variables_restore(void)
+{
+    if (!has_adopted) {
+        return;
+    }
+    const struct ls_variables *all = ls_variables_list();
+
+    has_adopted = false;
+    ls_mutex_lock(&adopting);
+    if (--adopters == 0) {
+        for (size_t i = 0; i < all->count; i++) {
+            if (displaced.of[i] != NULL) {
+                (void)set_global(&all->list[i], displaced.of[i]);
+            }
+        }
+        ls_variable_values_free(&displaced);
+    }
+    ls_mutex_unlock(&adopting);
+}
