@@ -7,7 +7,8 @@
 
 void ls_shown_text_replace(const struct ls_server_text *with)
 {
-    const struct ls_server_text *text = ls_session_text();
+    /* Without that symbol the text is a copy, which its owner frees. */
+    const struct ls_server_text *text = ls_symbols.query != NULL ? ls_session_text() : NULL;
 
     if (text != NULL && ls_symbols.lock != NULL && ls_symbols.unlock != NULL) {
         ls_symbols.lock(ls_server_connection());
