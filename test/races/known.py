@@ -7,6 +7,7 @@ HIDDEN_VALUE = "1213 beside a child whose value is unknown"
 EXCLUDED = "1213 beside a stream whose keys can miss a conflict"
 UPSERT = re.compile("^INSERT IGNORE|^REPLACE|ON DUPLICATE KEY")
 TAKEN_BACK = "refused: a duplicate that could take its children along"
+UNPATCHED = "refused: a node without patches could not keep the nodes equal"
 PARTIAL_IMAGE = "refused: an update with a partial row image"
 
 
@@ -88,6 +89,11 @@ def has_refused_image(run, tables, logs):
     return ("Repeat the transaction after SET SESSION binlog_row_image=FULL" in said
             and any(client.error and "binlog_row_image" in client.transaction.settings for client in run.clients)
             and any(has_virtual_index(table) or "SYSTEM VERSIONING" in table.definition for table in tables.values()))
+
+
+def has_refusal_without_patches(run):
+    return any(client.error == 1180 and "no node has changed. Without patches" in client.message
+               for client in run.clients)
 
 
 def has_refused_duplicate(run, tables):

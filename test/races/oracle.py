@@ -55,6 +55,9 @@ class Verdict:
         if errors and known.has_refused_duplicate(run, stage.tables):
             self.notes.append(known.TAKEN_BACK)
             errors = []
+        if errors and known.has_refusal_without_patches(run):
+            self.notes.append(known.UNPATCHED)
+            errors = []
         self.findings = [*self.outcomes(), *errors, *unequal, *self.effects(), *self.constraints()]
         if not run.has_held and not run.clients[0].error:
             self.findings.append(Finding("gate", "the gate has not held an applier"))

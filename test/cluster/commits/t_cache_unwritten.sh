@@ -4,7 +4,7 @@
 . "$(dirname "$0")/lib.sh"
 profile_without binlog "the fault is in the server's stand-in for a binary log"
 test_begin
-[ "${PATCHES:-}" != no ] || test_skip "a node without patches does not see the rollback"
+[ "${PATCHES:-}" != no ] || test_skip "a node without patches takes no writes without log_bin"
 LS_DISK[tmp]=$LS_WORK/small
 must mkdir "${LS_DISK[tmp]}"
 must mount -t tmpfs -o size=8m,uid=mysql tmpfs "${LS_DISK[tmp]}"
