@@ -14,6 +14,7 @@
 #include "plugin/provider/ddl/origin/build.h"
 #include "plugin/provider/ddl/origin/evidence.h"
 #include "plugin/provider/ddl/origin/passwords.h"
+#include "plugin/provider/ddl/origin/premises.h"
 #include "plugin/provider/ddl/origin/table_fence.h"
 #include "plugin/provider/ddl/origin/unable.h"
 #include "plugin/provider/ddl/origin/unknown_session.h"
@@ -310,6 +311,9 @@ static enum ls_unsafe_turn examine_at_turn(struct ls_provider *p, const struct r
     }
     if (is_held() && ls_build_guard_holds(p, r->keys, r->key_count, local.run.events)) {
         return LS_UNSAFE_REORDER;
+    }
+    if (is_held() && ls_premises_refuse(r->keys, r->key_count, local.run.events)) {
+        return LS_UNSAFE_REFUSE;
     }
     return local.facts.may_become_unsafe ? ls_unsafe_at_turn(p, seqno) : LS_UNSAFE_EXECUTE;
 }
