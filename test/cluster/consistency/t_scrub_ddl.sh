@@ -16,14 +16,14 @@ run() { client "$1" t <<<"$2;"; }
 must run 1 "CREATE TABLE selected (id INT PRIMARY KEY) ENGINE=MyISAM SELECT 1 AS id"
 must run 1 "CREATE TABLE dated (id INT PRIMARY KEY) SELECT 1 AS id; ALTER TABLE dated ADD SYSTEM VERSIONING"
 must run 1 "CREATE PROCEDURE altered() DO 1; SET wsrep_on = OFF; ALTER PROCEDURE altered COMMENT 'here'"
-must run 1 "CREATE FUNCTION answer RETURNS INTEGER SONAME 'udf.so'; DROP FUNCTION answer"
+must run 1 "CREATE FUNCTION answer RETURNS INTEGER SONAME 'udf.so'; SET wsrep_on = OFF; DROP FUNCTION answer"
 must run 1 "SET GLOBAL wsrep_provider_options='ddl.unsafe=report'; CREATE TABLE unsafe (id INT PRIMARY KEY) SELECT 1 AS id;
     ALTER TABLE unsafe ADD u UUID DEFAULT UUID()"
 
 expect "the rows of CREATE TABLE ... SELECT with MyISAM" is_known selected
 expect "ADD SYSTEM VERSIONING under secure_timestamp" is_known dated
 expect "ALTER PROCEDURE with wsrep_on=OFF" is_known altered
-expect "DROP FUNCTION of a loadable one" is_known func
+expect "DROP FUNCTION of a loadable one, likewise" is_known func
 expect "a default that ddl.unsafe=report lets through" is_known unsafe
 must scrub_stop 2
 expect "values that differ on all nodes have no majority" repairs 4 t.unsafe

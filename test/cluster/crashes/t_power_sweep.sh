@@ -97,7 +97,7 @@ round() {
     expect "$1, $2: the writers' rows are equal" tables_equal "1 2 3" t.k t.p
     expect "$1, $2: the origin's acknowledged rows are there" nothing_lost a 1 t.k
     expect "$1, $2: so are an applier's" nothing_lost b 1 t.p
-    [ "$1" != create_udf ] || for i in 1 2 3; do must sql "$i" "USE d; DROP FUNCTION IF EXISTS answer"; done # not replicated
+    [ "$1" != create_udf ] || for i in 1 2 3; do must sql "$i" "USE d; DROP FUNCTION IF EXISTS answer"; done # without patches it is not replicated
 }
 
 RANDOM=$SWEEP_SEED

@@ -2,8 +2,10 @@
 # that both updates and deletes crashes no applier.
 # shellcheck shell=bash source=test/cluster/prevent.sh
 . "$(dirname "$0")/prevent.sh"
+[ "${PATCHES:-}" != no ] || test_skip "a node without patches does not see most of these statements"
 test_begin
 must with_plugin
+must gcc -shared -fPIC -o "$LS_WORK/plugins/udf.so" "$LS_ROOT/test/cluster/udf.c"
 must cluster_start 2
 must sql 1 "CREATE DATABASE t"
 on_both() { [ "$(run 1 "$1")" = "$2" ] && [ "$(run 2 "SET wsrep_sync_wait = 15; $1")" = "$2" ]; }
@@ -14,6 +16,9 @@ expect "  unlike one for a name" on_both "SELECT authentication_string = PASSWOR
 
 expect "a role without its admin is refused" is_refused 1 "CREATE ROLE clerk WITH ADMIN bob@LOCALHOST" "Create that account first"
 expect "  until that exists" run 1 "CREATE USER bob@localhost; CREATE ROLE clerk WITH ADMIN bob@LOCALHOST; CREATE ROLE junior WITH ADMIN clerk"
+
+must run 1 "CREATE FUNCTION t.answer () RETURNS INT DETERMINISTIC RETURN 1; CREATE FUNCTION answer RETURNS INTEGER SONAME 'udf.so'; DROP FUNCTION answer"
+expect "DROP FUNCTION of a loadable one reaches all nodes, and leaves its stored namesake" on_both "SELECT CONCAT(COUNT(*), t.answer()) FROM mysql.func" 01
 
 versioned="(id INT PRIMARY KEY) WITH SYSTEM VERSIONING PARTITION BY SYSTEM_TIME INTERVAL 1 HOUR"
 expect "automatic partitions are refused" is_refused 1 "CREATE TABLE past $versioned AUTO" "Leave AUTO out"
@@ -26,18 +31,18 @@ is_waiting() { sql 1 "SELECT 1 FROM information_schema.PROCESSLIST WHERE INFO LI
 overtaken() {
     local second
     session_open gate 1
-    is_silent session gate "LOCK TABLES t.gate WRITE" && run 2 "INSERT INTO gate SELECT COUNT(*) FROM gate; SET wsrep_on = ON; $1" || return 1
+    is_silent session gate "LOCK TABLES t.gate WRITE" && run 2 "INSERT INTO gate SELECT COUNT(*) FROM gate; $1" || return 1
     is_refused 1 "SET wsrep_sync_wait = 0; $2" "$3" &
     second=$!
     wait_until 5 is_waiting "$2"
     session_close gate
     wait "$second"
 }
-must run 1 "CREATE TABLE a (id INT PRIMARY KEY); CREATE TRIGGER stamp BEFORE INSERT ON a FOR EACH ROW DO 0; GRANT clerk TO ann@localhost"
+must run 1 "CREATE TABLE a (id INT PRIMARY KEY); CREATE TRIGGER stamp BEFORE INSERT ON a FOR EACH ROW DO 0; CREATE ROLE guest; GRANT guest TO ann@localhost"
 expect "DROP TRIGGER after a rename of its table is refused" overtaken "RENAME TABLE a TO b" "DROP TRIGGER stamp" "Repeat the statement"
 must run 1 "DROP TRIGGER stamp"
 expect "  and then works" on_both "SELECT COUNT(*) FROM information_schema.TRIGGERS WHERE TRIGGER_SCHEMA = 't'" 0
-expect "SET DEFAULT ROLE after a DROP ROLE is refused" overtaken "DROP ROLE clerk" "SET DEFAULT ROLE clerk FOR ann@localhost" "Grant it"
+expect "SET DEFAULT ROLE after a DROP ROLE is refused" overtaken "DROP ROLE guest" "SET DEFAULT ROLE guest FOR ann@localhost" "Grant it"
 must run 1 "CREATE ROLE \`it's\`; GRANT \`it's\` TO ann@localhost; SET DEFAULT ROLE \`it's\` FOR ann@localhost"
 expect "  and works for a granted one" on_both "SELECT default_role FROM mysql.user WHERE user = 'ann'" "it's"
 

@@ -36,9 +36,15 @@ for i in 2 3; do expect "node$i lacks a row, and returns by SST" returns_by_sst 
 expect "the voter has seen no vote" eval "! log_adds 1 'vote on'"
 expect_same "and has its commit" 4 "$(sql 1 "SELECT SUM(v) FROM t.r")"
 
-# The server drops the old table before it asks the provider.
+if [ "${PATCHES:-}" != no ]; then
+    must sql 1 "CREATE PROCEDURE t.p() COMMENT 'kept' DO 0"
+    must tables_equal "1 2" t.r
+    expect "a replica alters no procedure" takes_no 2 "ALTER PROCEDURE t.p COMMENT 'changed'"
+    expect_same "not even its own copy" kept "$(sql 2 "SELECT comment FROM mysql.proc WHERE db = 't'")"
+fi
+# The server would drop the old table before it asks the provider.
 expect "a replica replaces no table" takes_no 2 "CREATE OR REPLACE TABLE t.r (id INT PRIMARY KEY) SELECT 1 AS id"
-expect "and gets its own back by SST" returns_by_sst 2
+[ "${PATCHES:-}" != no ] || expect "without patches it gets its own back by SST" returns_by_sst 2
 expect "all nodes are equal" tables_equal "1 2 3" t.r t.d
 expect_same "with the voter's rows" 4 "$(sql 2 "SELECT SUM(v) FROM t.r")"
 

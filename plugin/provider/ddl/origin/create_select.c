@@ -8,11 +8,19 @@
 #include "plugin/sql/engines.h"
 #include "plugin/sql/misread.h"
 
+#include <stdatomic.h>
 #include <stdlib.h>
 #include <string.h>
 
 #define REFUSED "Refused, and no node has changed. "
 #define ADVICE ". Create the table first, and fill it with INSERT ... SELECT"
+
+static bool (*_Atomic refuses_writes)(void);
+
+void ls_create_select_watch(bool (*refuses)(void))
+{
+    atomic_store(&refuses_writes, refuses);
+}
 
 /* The server replicates the definition as SHOW CREATE TABLE prints it in the session's sql_mode. */
 static bool loses_options(const struct ls_sql_text *text)
@@ -48,6 +56,14 @@ bool ls_create_select_refuses(void)
 
     if (!ls_statement_session_uses_toi() || !ls_sql_creates_from_query(&text)) {
         return false;
+    }
+    /* OR REPLACE drops the old table long before the commit. */
+    bool (*refuses)(void) = atomic_load(&refuses_writes);
+    if (refuses != NULL && refuses()) {
+        return true;
+    }
+    if (ls_sql_adds_partitions_itself(&text)) {
+        return ls_server_fail_statement(REFUSED LS_SQL_AUTOMATIC_PARTITIONS);
     }
     if (loses_options(&text)) {
         return ls_server_fail_statement(

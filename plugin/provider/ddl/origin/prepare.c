@@ -3,6 +3,7 @@
 
 #include "plugin/provider/client/locked.h"
 #include "plugin/provider/ddl/origin/complete_alter.h"
+#include "plugin/provider/ddl/origin/create_select.h"
 #include "plugin/provider/ddl/origin/statement.h"
 #include "plugin/provider/ddl/origin/survey.h"
 #include "plugin/provider/mariadb/formats/rewrite.h"
@@ -12,6 +13,7 @@
 #include "plugin/provider/mariadb/server/checks/unreplicated.h"
 #include "plugin/provider/mariadb/server/sql/query_event.h"
 #include "plugin/provider/node/node.h"
+#include "plugin/provider/node/replica.h"
 #include "plugin/provider/node/state.h"
 
 #include "plugin/records/facts.h"
@@ -107,6 +109,13 @@ static void finish(void)
     ls_survey_end(atomic_load(&served));
 }
 
+static bool refuses_writes(void)
+{
+    const struct ls_provider *p = atomic_load(&served);
+
+    return p != NULL && ls_replica_refuses_write(p);
+}
+
 void ls_prepare_serve(struct ls_provider *p)
 {
     static const struct ls_complete_alter_cluster calls = {catch_up, compare, ls_toi_count_ordered,
@@ -115,7 +124,8 @@ void ls_prepare_serve(struct ls_provider *p)
     atomic_store(&served, p);
     if (p != NULL) {
         ls_complete_alter_start(&calls);
-        ls_unreplicated_watch(order_executed);
+        ls_unreplicated_watch(order_executed, refuses_writes);
+        ls_create_select_watch(refuses_writes);
         ls_routine_grants_watch(order_event);
     }
 }

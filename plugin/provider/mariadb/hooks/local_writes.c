@@ -10,6 +10,7 @@
 #include "plugin/provider/mariadb/hooks/handler_slots.h"
 #include "plugin/provider/mariadb/server/abi/server.h"
 #include "plugin/provider/mariadb/server/abi/symbols.h"
+#include "plugin/provider/mariadb/server/checks/unreplicated.h"
 #include "plugin/provider/mariadb/server/schema/open_table.h"
 #include "plugin/provider/mariadb/server/session/outsiders.h"
 #include "plugin/provider/mariadb/server/session/session.h"
@@ -108,19 +109,29 @@ static int write_row(void *handler, const void *row)
     return usual_of(handler)->write(handler, row);
 }
 
+/* Returns the error for an update or a deletion, or 0. */
+static int check_change(const void *handler)
+{
+    struct ls_piece name[2] = {{"", 0}, {"", 0}};
+
+    if (is_refused(handler, name)) {
+        return fail(name);
+    }
+    return ls_unreplicated_may_change(name[0].data, name[1].data) ? 0 : LS_HA_ERR_INTERNAL_ERROR;
+}
+
 static int update_row(void *handler, const void *before, const void *after)
 {
-    struct ls_piece name[2];
+    const int error = check_change(handler);
 
-    return is_refused(handler, name) ? fail(name)
-                                     : usual_of(handler)->update(handler, before, after);
+    return error != 0 ? error : usual_of(handler)->update(handler, before, after);
 }
 
 static int delete_row(void *handler, const void *row)
 {
-    struct ls_piece name[2];
+    const int error = check_change(handler);
 
-    return is_refused(handler, name) ? fail(name) : usual_of(handler)->remove(handler, row);
+    return error != 0 ? error : usual_of(handler)->remove(handler, row);
 }
 
 /* After this result the server deletes row by row, so an empty table gives no error. */

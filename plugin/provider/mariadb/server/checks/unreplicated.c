@@ -19,6 +19,7 @@
 #include <string.h>
 
 #define DROP "DROP SEQUENCE IF EXISTS "
+#define DROP_FUNCTION "DROP FUNCTION IF EXISTS "
 
 struct pending {
     struct pending *next;
@@ -28,6 +29,7 @@ struct pending {
 };
 
 static ls_unreplicated_order *_Atomic order;
+static bool (*refuses_writes)(void);
 static _Thread_local struct pending *pending;
 
 static bool owns(int space, const char *db, const char *name, int type)
@@ -77,6 +79,21 @@ static void note_sequences(const struct ls_sql_text *text)
     } while (ls_lexer_skip(&s, ","));
 }
 
+/* This node executes it again, and must then not drop a stored function of the client's database.
+ */
+static void note_loadable(const struct ls_sql_text *text)
+{
+    const struct ls_statement st = ls_statement_parse(text);
+    char name[LS_TABLE_NAME_SIZE], drop[sizeof(DROP_FUNCTION) + (size_t)2 * LS_TABLE_NAME_SIZE + 2];
+    const struct ls_table_name list = {"mysql", "func"};
+
+    (void)ls_lexer_unquote(&st.object.name, name, sizeof(name));
+    const char *end = ls_sql_quote(stpcpy(drop, DROP_FUNCTION), name, strlen(name));
+    struct pending *p = add(&list, &list);
+    p->event = ls_query_event_create_in(
+        list.db, &(struct ls_sql_text){drop, (size_t)(end - drop), 0}, &p->size);
+}
+
 static void note_statement(enum ls_session_action action)
 {
     struct ls_sql_text text = ls_statement_session_text();
@@ -85,8 +102,10 @@ static void note_statement(enum ls_session_action action)
     text.at = utf8;
     if (action == LS_ACTION_ALTER_ROUTINE) {
         note_routine(&text);
-    } else {
+    } else if (action == LS_ACTION_DROP_SEQUENCE) {
         note_sequences(&text);
+    } else {
+        note_loadable(&text);
     }
     free(utf8);
 }
@@ -143,10 +162,36 @@ void ls_unreplicated_note_release(void)
     }
 }
 
-void ls_unreplicated_watch(ls_unreplicated_order *fn)
+static bool drops_function(void)
+{
+    const struct ls_sql_text text = ls_statement_session_text();
+    const struct ls_statement st = ls_statement_parse(&text);
+
+    return st.verb == LS_VERB_DROP && st.target == LS_ON_FUNCTION;
+}
+
+/* A statement that the server replicates itself is not local by now. */
+bool ls_unreplicated_may_change(const char *db, const char *table)
+{
+    if (atomic_load(&order) == NULL || strcmp(db, "mysql") != 0 ||
+        !ls_statement_session_uses_toi()) {
+        return true;
+    }
+    if (strcmp(table, "func") == 0 && drops_function()) {
+        if (refuses_writes()) {
+            return false;
+        }
+        note_statement(LS_ACTION_OTHER);
+    }
+    return strcmp(table, "proc") != 0 || ls_session_action() != LS_ACTION_ALTER_ROUTINE ||
+           !refuses_writes();
+}
+
+void ls_unreplicated_watch(ls_unreplicated_order *fn, bool (*refuses)(void))
 {
     if (ls_symbols.owns_lock != NULL && ls_symbols.lock_context != NULL &&
         ls_statement_session_init()) {
+        refuses_writes = refuses;
         atomic_store(&order, fn);
     }
 }
