@@ -45,8 +45,9 @@ expect "its key is replaced in two steps, on another node" migrates rekeyed "ALT
 expect_same "  in the old key's order" "7 8 9" "$(column "k FROM rekeyed ORDER BY id")"
 must crossed gaps "(n INT, w CHAR(1))" "(0, 'a'), (5, 'b')" "(NULL, 'c'), (0, 'd')"
 expect "its zeros and NULLs get numbers" migrates gaps "ALTER TABLE gaps MODIFY n INT AUTO_INCREMENT, ADD KEY (n)"
-must words twins
-expect "ALTER IGNORE keeps the same rows" migrates twins "ALTER IGNORE TABLE twins ADD UNIQUE (w)"
+must crossed twins "(w CHAR(1), n INT)" "('a', 2), ('b', 2)" "('a', 1), ('c', 1)"
+expect "ALTER IGNORE is refused" is_refused 1 "ALTER IGNORE TABLE twins ADD UNIQUE (w)" "ORDER BY"
+expect "  until the table has one order" migrates twins "ALTER TABLE twins ORDER BY w, n; ALTER IGNORE TABLE twins ADD UNIQUE (w)"
 must crossed parts "(n INT) PARTITION BY HASH (n) PARTITIONS 2" "(1), (2)" "(3), (4)"
 expect "it has partitions" migrates parts "ALTER TABLE parts ADD id INT AUTO_INCREMENT, ADD KEY (id)"
 must words halfway

@@ -43,6 +43,10 @@ UNSAFE = [
     (r"without its options", r"\bCREATE\b.*\b(SELECT|VALUES)\b"),
     (r"DISCARD TABLESPACE", r"\bTABLESPACE\b"),
     (r"written into a sequence", r"\b(INSERT|REPLACE|LOAD)\b"),
+    (r"Leave AUTO out", r"\bSYSTEM_TIME\b.*\bAUTO\b"),
+    (r"IDENTIFIED for CURRENT_USER", r"\bALTER\b.*\bCURRENT_USER\b"),
+    (r"admin does not exist", r"\bWITH\s+ADMIN\b"),
+    (r"different duplicates", r"\bALTER\b.*\bIGNORE\b"),
     (r"autocommit", r"\bEXCHANGE\b"),
 ]
 

@@ -47,8 +47,8 @@ static bool sort(const struct ls_table_facts *t, const struct ls_needs *needs, c
         ls_existing_rows_column(t, LS_EXISTING_ROWS_SORT_COLUMN);
     if (ok) {
         snprintf(sort_warning, sizeof(sort_warning),
-                 "Table %.64s.%.64s was sorted first, because %s. The rows were numbered, and "
-                 "duplicates chosen, by their values and not in the order of their insertion",
+                 "Table %.64s.%.64s was sorted first, because %s. The rows were numbered by their "
+                 "values, and not in the order of their insertion",
                  t->name.db, t->name.table, cause);
     } else if (cluster->count_ordered() != ordered && (namesake == NULL || namesake->generated)) {
         char *undo = ls_existing_rows_sort_undo(&t->name);
@@ -83,6 +83,20 @@ static bool depends_on_order(const struct ls_table_facts *t, const struct ls_nee
             (ls_table_facts_has_rows(t, needs->gaps, LS_PATIENT, &has_gaps) == 0 && has_gaps));
 }
 
+/* After a sort it would keep other duplicates than a single server, and delete the rest. */
+static bool refuse_ignore(const struct ls_table_facts *t, const char *cause)
+{
+    const struct ls_sql_text text = ls_statement_session_text();
+    char reason[WARNING_SIZE];
+
+    snprintf(reason, sizeof(reason),
+             "Refused, and no node has changed. The nodes could keep different duplicates of "
+             "%.64s.%.64s, because %s. Choose the order first, with ALTER TABLE ... ORDER BY all "
+             "columns; or delete the duplicates, and leave IGNORE out",
+             t->name.db, t->name.table, cause);
+    return ls_statement_parse(&text).ignores && ls_server_fail_statement(reason);
+}
+
 /* A sort changes which rows get which numbers, so it is the last resort. It does not help a table
  * that is refused for its rows. */
 static bool equalize_order(const struct ls_table_facts *t, const struct ls_needs *needs)
@@ -106,7 +120,8 @@ static bool equalize_order(const struct ls_table_facts *t, const struct ls_needs
     } else if (copies == LS_COPIES_EQUAL || needs->rows) {
         return true;
     }
-    return sort(t, needs, cause) && (!needs->rows || read_locked(t, needs));
+    return !refuse_ignore(t, cause) && sort(t, needs, cause) &&
+           (!needs->rows || read_locked(t, needs));
 }
 
 /* SET insert_id would number the rows on this node only. It becomes the statement's start. */
