@@ -5,6 +5,7 @@
 #include "plugin/provider/mariadb/server/abi/server.h"
 #include "plugin/provider/mariadb/server/abi/symbols.h"
 #include "plugin/provider/mariadb/server/session/client_text.h"
+#include "plugin/provider/mariadb/server/session/variable_list.h"
 #include "plugin/provider/mariadb/server/sql/own_session.h"
 #include "plugin/server/constants.h"
 #include "plugin/sql/command.h"
@@ -29,7 +30,8 @@ static const char variables[] =
     "FROM information_schema.SESSION_VARIABLES WHERE VARIABLE_NAME IN ("
     "_latin1'ALTER_ALGORITHM', _latin1'CHARACTER_SET_COLLATIONS', _latin1'DEFAULT_STORAGE_ENGINE', "
     "_latin1'ENFORCE_STORAGE_ENGINE', _latin1'INNODB_STRICT_MODE', _latin1'OLD_MODE', "
-    "_latin1'SECURE_TIMESTAMP', _latin1'TIMESTAMP', _latin1'TIME_ZONE') LIMIT 100";
+    "_latin1'SECURE_TIMESTAMP', _latin1'TIMESTAMP', _latin1'TIME_ZONE'";
+static const char after_variables[] = ") LIMIT 1000";
 
 static _Thread_local struct ls_public_session session;
 static _Thread_local bool is_open;
@@ -149,7 +151,13 @@ static void query(const struct ls_statement *st, const wsrep_key_t *keys, size_t
         find_temporary(keys, count);
     }
     if (ls_command_takes_settings(st) || st->target == LS_ON_DATABASE) {
-        session.error = ls_own_session_query_here(variables, take_variable, NULL);
+        struct ls_edit text = {0};
+
+        ls_edit_append(&text, variables, strlen(variables));
+        ls_variables_append_names(&text, LS_SETTINGS_OF_SESSION);
+        ls_edit_append(&text, after_variables, strlen(after_variables));
+        session.error = ls_own_session_query_here(text.text, take_variable, NULL);
+        free(text.text);
     }
 }
 

@@ -124,10 +124,6 @@ static bool copy_queried(unsigned kinds, struct ls_variable_values *out)
     const struct ls_variables *all = ls_variables_list();
     bool has_any = false;
 
-    if (ls_public_session_value("div_precision_increment") == NULL) {
-        return false;
-    }
-
     for (size_t i = 0; i < all->count; i++) {
         const char *value = is_wanted(&all->list[i], LS_VARIABLES_SESSION, kinds)
                                 ? ls_public_session_value(all->list[i].name)
