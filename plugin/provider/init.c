@@ -29,7 +29,9 @@
 #include "plugin/provider/mariadb/server/abi/symbols.h"
 #include "plugin/provider/mariadb/server/durability/innodb.h"
 #include "plugin/provider/mariadb/server/schema/foreign_keys.h"
+#include "plugin/provider/mariadb/server/session/outsiders.h"
 #include "plugin/provider/mariadb/server/session/session.h"
+#include "plugin/provider/mariadb/server/startup/local_settings.h"
 #include "plugin/provider/mariadb/server/transparent/id_step.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/source_start.h"
@@ -121,6 +123,7 @@ static void init_parts(struct ls_provider *p, int64_t position)
     ls_aligner_start(p);
     ls_events_serve(p);
     ls_source_start_open(p);
+    ls_outsiders_start();
 }
 
 static void destroy_parts(struct ls_provider *p)
@@ -277,6 +280,9 @@ wsrep_status_t ls_init_provider(wsrep_t *self, const struct wsrep_init_args *arg
     ls_compat_warn(&p->compat);
     ls_compat_choose_redo_hook(&p->compat, settings.redo_hook);
     if (rc == LS_OK) {
+        rc = ls_local_settings_check(&err);
+    }
+    if (rc == LS_OK) {
         rc = check_discard(p, &settings, &err);
     }
     if (rc == LS_OK) {
@@ -310,6 +316,7 @@ void ls_init_free(wsrep_t *self)
         return; /* it is called twice (trap 1) */
     }
     self->ctx = NULL;
+    ls_outsiders_stop();
     ls_mirror_stop();
     ls_status_socket_stop();
     ls_rotation_close(p);
