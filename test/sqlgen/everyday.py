@@ -1,7 +1,7 @@
 """Families for a session that runs alone, in any order: some stop all other sessions, or leave a state behind.
 
-They never combine unique_checks = 0 with foreign_key_checks = 0. A failing statement then also takes back what earlier
-ones have inserted into an empty table (docs/guarantees.md).
+They never combine unique_checks = 0 with foreign_key_checks = 0. A failing statement then ends its transaction, which
+the workload `undone` covers.
 """
 import random
 from collections.abc import Iterator

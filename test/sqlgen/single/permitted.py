@@ -10,7 +10,7 @@ PERMITTED = {
     "Gaps": "`AUTO_INCREMENT` and sequences count in steps of the cluster's size, unless "
             "`wsrep_auto_increment_control` is off or `cluster.transparent` is on.",
     "Row order": "Parallel appliers can store the rows of a table without a primary key in another order. A statement "
-                 "that numbers or chooses them then sorts the table first, with a warning.",
+                 "that numbers them then sorts the table first, with a warning.",
     "Other engines": "Rows of other storage engines than InnoDB stay on the node that wrote them.",
     "Unsafe statements": "A statement that would leave the nodes different gets error 1180 with the reason, and "
                          "changes nothing.",
