@@ -30,19 +30,28 @@ add_account() { query "$1" "CREATE USER app IDENTIFIED BY '$PASSWORD'; GRANT ALL
 
 single_up() { server_up $SINGLE --bind-address=0.0.0.0 && add_account $SINGLE; }
 
+proxied_node() { on $CLIENTS mariadb --no-defaults -h 127.0.0.1 -u app -p"$PASSWORD" -Ne "SELECT @@wsrep_node_name" 2>/dev/null; }
+# proxy_leads_to WRITER: with --spread, HAProxy uses every member instead.
 proxy_leads_to() {
-    [ "$(on $CLIENTS mariadb --no-defaults -h 127.0.0.1 -u app -p"$PASSWORD" -Ne "SELECT @@wsrep_node_name" 2>/dev/null)" = "$1" ]
+    # shellcheck disable=SC2154 # set by run
+    if [ -z "$is_spread" ]; then
+        [ "$(proxied_node)" = "$1" ]
+    else
+        [ "$(haproxy_servers $CLIENTS | grep -c ',UP,')" = "$(status_of 2 wsrep_cluster_size)" ] && is_value "$(proxied_node)"
+    fi
 }
 proxy_has_left() {
     local writer
     writer=$(status_of 2 lockstep_writer_name) && [ -n "$writer" ] && [ "$writer" != "$1" ] && proxy_leads_to "$writer"
 }
 
-# cluster_up [OPTION...]: the options are for `init`. Db1 is the writer. It also takes a backup, and archives all that follows.
+# cluster_up: with the defaults of `init`. Db1 is the writer. It also takes a backup, and archives all that follows.
 cluster_up() {
-    server_up 1 && add_account 1 && runs 0 1 init apps "$@" || return 1
+    local example=writer-follows
+    server_up 1 && add_account 1 && runs 0 1 init apps || return 1
     runs 0 2 join --yes "$(invitation 1)" && runs 0 3 join --yes "$(invitation 1)" && runs 0 3 backup "$ARCHIVE" || return 1
-    archiver_up && runs 0 1 switchover db1 && haproxy_example writer-follows $CLIENTS && wait_until 30 proxy_leads_to db1 || return 1
+    [ -z "$is_spread" ] || example=all-writers
+    archiver_up && runs 0 1 switchover db1 && haproxy_example $example $CLIENTS && wait_until 30 proxy_leads_to db1 || return 1
     SSTS=$(count_ssts)
 }
 

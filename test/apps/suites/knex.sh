@@ -3,6 +3,7 @@
 # shellcheck source=test/apps/orm.sh
 . "$LS_ROOT/test/apps/orm.sh"
 least=11
+converts=yes
 moves_writer=yes
 
 fetch() { from_npm knex@3.1.0 mysql2@3.14.1; }
