@@ -24,6 +24,7 @@
 #include "plugin/provider/mariadb/formats/rewrite.h"
 #include "plugin/provider/mariadb/hooks/binlog.h"
 #include "plugin/provider/mariadb/hooks/exempt.h"
+#include "plugin/provider/mariadb/hooks/read_session.h"
 #include "plugin/provider/mariadb/server/abi/server.h"
 #include "plugin/provider/mariadb/server/checks/accounts.h"
 #include "plugin/provider/mariadb/server/checks/refuse.h"
@@ -615,9 +616,14 @@ static void repeat_on_applier(struct ls_provider *p, const struct ls_trx *toi)
     }
 }
 
-/* The other nodes begin a held statement only at its end. A client that turns to one of them next
- * finds it there, as it would any other statement. They are asked first, so that their answers take
- * no round trip of their own. */
+/* The other nodes begin a held statement only at its end. And a client whose reads wait expects any
+ * statement on them, although SHOW and writes do not wait. */
+static bool awaits_appliers(void)
+{
+    return is_held() || ls_read_session_waits();
+}
+
+/* They are asked first, so that their answers take no round trip of their own. */
 static void follow_appliers(struct ls_provider *p, struct ls_engine *e, int64_t seqno)
 {
     ls_server_wait_begin();
@@ -661,7 +667,8 @@ wsrep_status_t ls_toi_end(wsrep_t *self, wsrep_conn_id_t conn, const wsrep_buf_t
     if (unlogged && !ls_statement_session_follows_primary()) { /* a replica may retry it */
         ls_binlog_drop_gtid();
     }
-    struct ls_engine *e = is_held() && ending.error == 0 && !goes_on ? ls_node_use_engine(p) : NULL;
+    struct ls_engine *e =
+        awaits_appliers() && ending.error == 0 && !goes_on ? ls_node_use_engine(p) : NULL;
     if (e != NULL) {
         ls_engine_ask_applied_once(e, toi->seqno);
     }
