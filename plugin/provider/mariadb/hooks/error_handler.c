@@ -2,6 +2,7 @@
 #include "plugin/provider/mariadb/hooks/error_handler.h"
 
 #include "plugin/provider/mariadb/hooks/refused_release.h"
+#include "plugin/provider/mariadb/hooks/sequence_locks.h"
 #include "plugin/provider/mariadb/server/abi/server.h"
 #include "plugin/provider/mariadb/server/abi/symbols.h"
 #include "plugin/provider/mariadb/server/applier/apply_failure.h"
@@ -16,6 +17,7 @@ static ls_server_error_handler *usual_handler;
 
 static void handle_error(unsigned code, const char *text, unsigned long flags)
 {
+    ls_sequence_locks_end();
     if (!ls_apply_failure_is_of_copy(code, text) && !ls_innodb_purge_handle_error(code)) {
         ls_isolation_reword_error(&code, &text);
         const bool is_first = ls_session_error() == 0;
@@ -38,5 +40,6 @@ bool ls_hook_error_handler(void)
         usual_handler = *ls_symbols.error_handler;
         *ls_symbols.error_handler = handle_error;
     }
+    ls_sequence_locks_see(LS_SEQUENCE_LOCK_FAILED);
     return true;
 }

@@ -16,6 +16,7 @@
 
 #include "plugin/provider/mariadb/hooks/handler_slots.h"
 #include "plugin/provider/mariadb/hooks/read_session.h"
+#include "plugin/provider/mariadb/hooks/sequence_locks.h"
 #include "plugin/provider/mariadb/hooks/slots.h"
 #include "plugin/provider/mariadb/server/abi/series.h"
 #include "plugin/provider/mariadb/server/abi/server.h"
@@ -285,6 +286,7 @@ static int init_index(void *handler, unsigned index, bool sorted)
 static int lock(void *handler, void *connection, int type)
 {
     search.handler = search.handler == handler ? NULL : search.handler;
+    ls_sequence_locks_end();
     const int error = type != LS_F_UNLCK ? ls_read_session_lock(connection) : 0;
 
     return error != 0 ? error : usual.lock(handler, connection, type);
@@ -320,6 +322,7 @@ bool ls_hook_row_search(void)
         return false;
     }
     ls_read_session_sees_locks();
+    ls_sequence_locks_see(LS_SEQUENCE_LOCK_TAKEN);
     /* The slot that begins a search comes last. */
     return LS_HANDLER_WRAP(writes + LS_TO_INDEX_INIT, usual.init_index, init_index) &&
            LS_HANDLER_WRAP(scans + LS_TO_NEXT, usual.next, next_row) &&

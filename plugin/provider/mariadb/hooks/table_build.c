@@ -5,6 +5,7 @@
 #include "plugin/provider/mariadb/hooks/table_build.h"
 
 #include "plugin/provider/mariadb/hooks/handler_slots.h"
+#include "plugin/provider/mariadb/hooks/sequence_locks.h"
 #include "plugin/provider/mariadb/server/abi/series.h"
 #include "plugin/provider/mariadb/server/abi/server.h"
 #include "plugin/provider/mariadb/server/abi/symbols.h"
@@ -133,6 +134,9 @@ static int extra(void *handler, int what)
 {
     if (what == LS_HA_EXTRA_ADD_CHILDREN_LIST && ls_row_faults_refuse_open()) {
         return LS_HA_ERR_INTERNAL_ERROR;
+    }
+    if (what == LS_HA_EXTRA_ADD_CHILDREN_LIST) {
+        ls_sequence_locks_open(handler);
     }
     if (own.phase == UNWATCHED) {
         return usual.extra(handler, what);

@@ -235,7 +235,7 @@ struct ls_server_table_use {
     const void *unused_local;
     const struct ls_server_table_use *next; /* in the whole statement */
     const void *unused[2];
-    struct ls_server_text db;
+    struct ls_server_text db, name;
 };
 
 /* The beginning of an IO_CACHE */

@@ -1,0 +1,18 @@
+/* Lets LOCK TABLES work with sequences as a default mariadb-dump and its load need it.
+ *
+ * The server refuses any lock on a sequence while wsrep_on is set. It checks that after it has
+ * opened the tables and before it locks them in InnoDB, so the session's wsrep_on is off in
+ * between. A lock for writing stays refused. */
+#ifndef LS_PROVIDER_MARIADB_HOOKS_SEQUENCE_LOCKS_H
+#define LS_PROVIDER_MARIADB_HOOKS_SEQUENCE_LOCKS_H
+
+/* The statement can end in these two ways only. Both hooks must be in place. */
+enum ls_sequence_lock_end { LS_SEQUENCE_LOCK_TAKEN = 1, LS_SEQUENCE_LOCK_FAILED = 2 };
+void ls_sequence_locks_see(enum ls_sequence_lock_end end);
+
+/* Call it when a statement has opened a table of InnoDB, with that handler. */
+void ls_sequence_locks_open(const void *handler);
+/* Turns wsrep_on on again, if this thread's statement has turned it off. */
+void ls_sequence_locks_end(void);
+
+#endif
