@@ -54,7 +54,9 @@ if [ "${PATCHES:-}" != no ]; then
         wait_until 20 is_waiting && sql 1 "SET GLOBAL wsrep_on = ON"
         wait)
     expect "a connection that was opened while the global wsrep_on was off cannot write" grep -q "Write from a new connection" <<<"$answer"
-    expect "  and an idle one is closed" wait_until 20 log_adds 1 "Closing connection [0-9]+: it was opened while the global wsrep_on was off"
+    expect "  and an idle one is closed" wait_until 20 log_adds 1 "Closed connection [0-9]+: it was opened while the global wsrep_on was off"
+    is_alone() { [ "$(sql 1 "SELECT COUNT(*) FROM information_schema.PROCESSLIST WHERE USER = 'root'")" = 1 ]; }
+    expect "  for good" wait_until 20 is_alone
     must wait_until 20 sql 1 "INSERT INTO t.k VALUES ('new connection')"
     expect "the nodes are equal" tables_equal "1 2" t.k
 fi

@@ -6,6 +6,7 @@
 #include "plugin/provider/mariadb/server/schema/open_table.h"
 #include "plugin/provider/mariadb/server/session/connections.h"
 #include "plugin/provider/mariadb/server/session/session.h"
+#include "plugin/provider/mariadb/server/sql/local_sql.h"
 #include "plugin/server/constants.h"
 
 #include "wsrep/base/alloc.h"
@@ -13,6 +14,7 @@
 #include "wsrep/os/clock.h"
 #include "wsrep/os/thread.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -89,6 +91,18 @@ static bool has_account(void *connection)
     return a.user.length + a.host.length > 0;
 }
 
+static void close_connection(uint64_t id)
+{
+    char text[64];
+
+    snprintf(text, sizeof(text), "KILL CONNECTION %llu", (unsigned long long)id);
+    if (ls_local_sql_ask(text, LS_HURRIED, NULL, NULL) == 0) {
+        ls_info("Closed connection %llu: it was opened while the global wsrep_on was off, so its "
+                "writes would not be replicated",
+                (unsigned long long)id);
+    }
+}
+
 /* Returns whether it must be examined again. One that is logging in has wsrep_on, unless it began
  * while the variable was off. One that has set it itself is closed only after a refusal. */
 static bool examine(uint64_t id, bool was_suspect)
@@ -103,14 +117,9 @@ static bool examine(uint64_t id, bool was_suspect)
         is_unjoined(connection) && (was_suspect || !ls_symbols.replicates(connection));
     const bool closes = is_outside && command == LS_COM_SLEEP && has_account(connection);
 
-    if (closes) {
-        ls_server_disconnect(connection);
-    }
     ls_symbols.unlock_kill(connection);
     if (closes) {
-        ls_info("Closing connection %llu: it was opened while the global wsrep_on was off, so its "
-                "writes would not be replicated",
-                (unsigned long long)id);
+        close_connection(id);
     }
     return is_outside && (is_of_client(command) || command == LS_COM_CONNECT);
 }
@@ -167,7 +176,7 @@ void ls_outsiders_start(void)
 
     if (s->client_state == NULL || s->find_connection == NULL || s->unlock_kill == NULL ||
         s->command == NULL || s->replicates == NULL || s->own_account == NULL ||
-        s->close_connection == NULL || s->started == NULL) {
+        s->started == NULL) {
         return;
     }
     ls_cond_init(&watch.changed);
