@@ -4,6 +4,7 @@
 #define LS_RECORDS_GUARD_EVENTS_H
 
 #include <stdbool.h>
+#include <stddef.h>
 
 #define LOCKSTEP_GUARD_SYMBOL "lockstep_guard_v1"
 
@@ -11,13 +12,16 @@
  * is never unloaded. */
 struct lockstep_guard {
     /* A permanent table was locked, at the start of a statement or by LOCK TABLES. */
-    void (*locks)(const char *user, const char *db, const char *table, bool writes);
+    void (*locks)(const char *user, const char *db, const char *table, bool writes,
+                  unsigned long long query_id);
     void (*has_created)(const char *db, const char *table);
     void (*has_dropped)(const char *db, const char *table);
     /* An ALTER TABLE begins its work. */
     void (*alters)(void);
     /* The connection raises an error. */
     void (*fails)(void);
+    /* A statement has ended, also one of a stored program. */
+    void (*has_executed)(unsigned long long query_id, const char *text, size_t len);
     /* The plugin passes no more events. */
     void (*ends)(void);
 };

@@ -15,13 +15,23 @@ static void pass_table(const struct mysql_event_table *e)
 {
     if (e->event_subclass == MYSQL_AUDIT_TABLE_LOCK) {
         provider->locks(e->user != NULL ? e->user : "", e->database.str, e->table.str,
-                        !e->read_only);
+                        !e->read_only, e->query_id);
     } else if (e->event_subclass == MYSQL_AUDIT_TABLE_CREATE) {
         provider->has_created(e->database.str, e->table.str);
     } else if (e->event_subclass == MYSQL_AUDIT_TABLE_DROP) {
         provider->has_dropped(e->database.str, e->table.str);
     } else if (e->event_subclass == MYSQL_AUDIT_TABLE_ALTER) {
         provider->alters();
+    }
+}
+
+static void pass_general(const struct mysql_event_general *e)
+{
+    if (e->event_subclass == MYSQL_AUDIT_GENERAL_ERROR) {
+        provider->fails();
+    } else if (e->event_subclass == MYSQL_AUDIT_GENERAL_STATUS) {
+        provider->has_executed(e->query_id, e->general_query != NULL ? e->general_query : "",
+                               e->general_query != NULL ? e->general_query_length : 0);
     }
 }
 
@@ -33,10 +43,8 @@ static void notify(MYSQL_THD thd, unsigned class, const void *event)
     }
     if (class == MYSQL_AUDIT_TABLE_CLASS) {
         pass_table(event);
-    } else if (class == MYSQL_AUDIT_GENERAL_CLASS &&
-               ((const struct mysql_event_general *)event)->event_subclass ==
-                   MYSQL_AUDIT_GENERAL_ERROR) {
-        provider->fails();
+    } else if (class == MYSQL_AUDIT_GENERAL_CLASS) {
+        pass_general(event);
     }
 }
 

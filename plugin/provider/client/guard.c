@@ -11,6 +11,7 @@
 #include "plugin/provider/mariadb/server/schema/table_traits.h"
 #include "plugin/provider/mariadb/server/session/client_text.h"
 #include "plugin/provider/mariadb/server/session/guarded_session.h"
+#include "plugin/provider/mariadb/server/session/session.h"
 #include "plugin/provider/mariadb/server/sql/guard_plugin.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/replica.h"
@@ -41,6 +42,11 @@ static const char fenced[] = "Refused, and no node has changed. lockstepctl alte
 static struct ls_provider *_Atomic served;
 /* The table that this thread has created last, outside the cluster's order. */
 static _Thread_local struct ls_table_name created;
+/* The statement of this thread that has locked a table for writing, until it ends. */
+static _Thread_local struct writing {
+    unsigned long long query_id; /* 0: none */
+    bool has_savepoint;          /* one of its triggers or functions has set it */
+} writing;
 
 struct statement {
     char *memory; /* for free() */
@@ -185,10 +191,11 @@ static bool meets_online_copy(struct ls_provider *p, const char *db, const char 
            frm.has_innodb_partitions;
 }
 
-static void locks(const char *user, const char *db, const char *table, bool writes)
+static void locks(const char *user, const char *db, const char *table, bool writes,
+                  unsigned long long query_id)
 {
     struct ls_provider *p = atomic_load(&served);
-    const bool creates = ls_guarded_session_creates_table();
+    const bool creates = ls_session_creates_table();
 
     if (p == NULL || (!writes && !creates) || !ls_guarded_session_is_client(user) ||
         ls_server_is_killed()) {
@@ -200,6 +207,7 @@ static void locks(const char *user, const char *db, const char *table, bool writ
     if (!writes || ls_server_is_killed()) {
         return;
     }
+    writing = (struct writing){.query_id = query_id};
     const uint32_t traits = traits_of(db, table);
     const char *fault =
         meets_online_copy(p, db, table) ? fenced : ls_lock_faults_of_write(db, table, traits);
@@ -221,8 +229,8 @@ static void follow_replacement(const char *db, const char *table, bool has_dropp
     struct ls_provider *p = atomic_load(&served);
     const bool is_ordered = ls_guarded_session_is_ordered();
 
-    if (p == NULL || !ls_guarded_session_follows_replacements() ||
-        !ls_guarded_session_creates_table() || !(is_ordered || ls_guarded_session_is_client(""))) {
+    if (p == NULL || !ls_guarded_session_follows_replacements() || !ls_session_creates_table() ||
+        !(is_ordered || ls_guarded_session_is_client(""))) {
         return;
     }
     const struct statement s = read_statement();
@@ -265,15 +273,26 @@ static void fails(void)
         return;
     }
     if (!ls_guarded_session_transaction(&id)) {
-        if (ls_guarded_session_follows_replacements() && ls_guarded_session_creates_table()) {
+        if (ls_guarded_session_follows_replacements() && ls_session_creates_table()) {
             ls_client_replace_fails_early(p);
         }
-    } else if (ls_guarded_session_may_undo_earlier_rows()) {
+    } else if (ls_guarded_session_may_lose_rows(writing.has_savepoint)) {
         struct ls_trx *trx = ls_trx_find(&p->client->trxs, id);
 
         if (trx != NULL) {
             trx->may_lack_rows = true;
         }
+    }
+}
+
+static void has_executed(unsigned long long query_id, const char *text, size_t len)
+{
+    if (query_id == writing.query_id) {
+        writing = (struct writing){0};
+    } else if (writing.query_id != 0) {
+        const struct ls_statement st = ls_statement_of(text, len);
+
+        writing.has_savepoint |= ls_lexer_is(&st.at_verb, "SAVEPOINT");
     }
 }
 
@@ -284,8 +303,8 @@ static void ends(void)
 
 const struct lockstep_guard *lockstep_guard_v1(void)
 {
-    static const struct lockstep_guard guard = {locks,  has_created, has_dropped,
-                                                alters, fails,       ends};
+    static const struct lockstep_guard guard = {locks, has_created,  has_dropped, alters,
+                                                fails, has_executed, ends};
 
     if (!ls_guard_plugin_is_needed()) {
         return NULL;

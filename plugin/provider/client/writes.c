@@ -220,9 +220,9 @@ static const char *find_unseen_difference(const struct reading *r)
     if (r->trx->may_lack_rows) {
         return "Rolled back, and no node has changed. A statement has failed while unique_checks "
                "and "
-               "foreign_key_checks were off, so InnoDB may have taken back earlier rows. Repeat "
-               "the "
-               "transaction with unique_checks=1";
+               "foreign_key_checks were off, or after its trigger or function had set a savepoint. "
+               "Repeat the transaction without that statement, or in the first case with "
+               "unique_checks=1";
     }
     for (const struct ls_named_table *t = w->tables; w->has_cascades && t != NULL; t = t->next) {
         if (t->has_rows && (t->traits.links.reached & LS_TRAIT_VERSIONED) != 0 &&

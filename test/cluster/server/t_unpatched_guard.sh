@@ -55,6 +55,24 @@ must client 1 --delimiter=// t <<<"CREATE OR REPLACE FUNCTION f() RETURNS INT BE
 expect "one whose function writes is refused" fails "CREATE TABLE once (v INT PRIMARY KEY) SELECT f() v FROM i" "1180 .*Create the table first"
 expect "before it writes" everywhere 0 "SELECT n FROM counted"
 
+# ---- failed statements of which InnoDB takes other rows back ----
+must run 1 "CREATE TABLE loaded (id INT PRIMARY KEY)"
+goes_on() { printf '%s;\n' "$@" COMMIT | client 1 --force t 2>"$LS_WORK/answer"; }
+goes_on "SET unique_checks = 0, foreign_key_checks = 0, autocommit = 0" "INSERT INTO loaded VALUES (1), (2)" "INSERT INTO loaded VALUES (3), (3)" "INSERT INTO loaded VALUES (4)"
+expect "an import with a failed statement does not commit" grep -q "^ERROR 1180 .*unique_checks=1" "$LS_WORK/answer"
+expect "on any node" everywhere 0 "SELECT COUNT(*) FROM loaded"
+goes_on BEGIN "INSERT INTO loaded VALUES (1)" "SAVEPOINT own" "no statement" "INSERT INTO loaded VALUES (1)"
+expect "the client's own savepoint does no harm" everywhere 1 "SELECT COUNT(*) FROM loaded"
+must run 1 "CREATE TRIGGER saves AFTER INSERT ON loaded FOR EACH ROW SAVEPOINT inner_one"
+goes_on BEGIN "INSERT INTO loaded VALUES (2)" "INSERT INTO loaded VALUES (3), (4), (1)"
+expect "that of a failed statement's trigger does" grep -q "^ERROR 1180 .*set a savepoint" "$LS_WORK/answer"
+expect "and no node has its rows" everywhere 1 "SELECT COUNT(*) FROM loaded"
+
+# ---- RSU ----
+must sql 1 "CREATE USER plain$IDENTIFIED; GRANT ALL ON t.* TO plain"
+client 1 --user=plain --force t <<<"SET wsrep_OSU_method = RSU; ALTER TABLE loaded ADD n INT;" 2>/dev/null
+expect "an account cannot change one node alone" everywhere 0 "SELECT COUNT(n) FROM loaded"
+
 # ---- cascades into history ----
 must run 1 "CREATE TABLE parent (id INT PRIMARY KEY); INSERT INTO parent VALUES (1), (2);
     CREATE TABLE child (id INT PRIMARY KEY, p INT, FOREIGN KEY (p) REFERENCES parent (id) ON UPDATE CASCADE) WITH SYSTEM VERSIONING;

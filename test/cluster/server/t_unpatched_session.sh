@@ -44,6 +44,15 @@ expect "innodb_strict_mode travels" defined_alike lax
 must run 1 "SET NAMES latin1, character_set_results = utf16, character_set_connection = utf32, sql_select_limit = 0, max_join_size = 1,
     sql_mode = 'ORACLE,EMPTY_STRING_IS_NULL', tmp_table_size = 1024, time_zone = '+01:00'; ALTER TABLE k MODIFY at TIMESTAMP NULL"
 expect "odd settings do not hinder the reading" everywhere 115200 "SELECT UNIX_TIMESTAMP(at) FROM k"
+must run 1 "CREATE TABLE past (id INT PRIMARY KEY) WITH SYSTEM VERSIONING;
+    SET system_versioning_alter_history = KEEP, div_precision_increment = 9; ALTER TABLE past ADD n INT; ALTER TABLE k ADD third VARCHAR(30) DEFAULT (id / 3)"
+expect "the other settings travel too" defined_alike past
+expect "also into the rows" tables_equal "1 2" t.k
+must run 1 "CREATE TABLE parts (id INT PRIMARY KEY, v INT) PARTITION BY HASH (id) PARTITIONS 2"
+if ! run 1 "ALTER TABLE parts MODIFY v BIGINT" 2>"$LS_WORK/answer"; then # where the server would copy it online
+    expect "a partitioned table is not copied online" grep -q "^ERROR 1180 .*Add LOCK=SHARED" "$LS_WORK/answer"
+fi
+expect "LOCK=SHARED changes a partitioned table" run 1 "ALTER TABLE parts MODIFY v BIGINT, LOCK=SHARED"
 expect "under LOCK TABLES the settings are unknown" is_refused 1 "LOCK TABLES k WRITE; ALTER TABLE k ADD m INT" "UNLOCK TABLES first"
 expect "but a dump passes" run 1 "LOCK TABLES k WRITE; /*!40000 ALTER TABLE k DISABLE KEYS */; /*!40000 ALTER TABLE k ENABLE KEYS */"
 must run 1 "CREATE ALGORITHM=TEMPTABLE SQL SECURITY INVOKER VIEW w AS SELECT 1 AS a; ALTER VIEW w AS SELECT 2 AS a"

@@ -17,16 +17,19 @@
 
 #include "wsrep/base/logger.h"
 #include "wsrep/os/clock.h"
+#include "wsrep/os/thread.h"
 
 #include <stdlib.h>
 #include <string.h>
 
 /* Limits waits that only spare the client a surprise. An applier may need the client's locks. */
 #define COURTESY_US 1500000
+#define POLL_US 2000
 
 static _Thread_local struct {
-    bool noticed; /* at later syncs the table is the new one */
-    bool missed;  /* a statement before its replay has needed the old table */
+    bool noticed;        /* at later syncs the table is the new one */
+    bool missed;         /* a statement before its replay has needed the old table */
+    bool follows_events; /* of the audit interface */
     struct ls_replacement *open;
 } local;
 
@@ -85,7 +88,7 @@ void ls_client_replace_follow(struct ls_provider *p, const struct ls_table_name 
     if (ordered) {
         ls_replacements_supersede(p, table);
     } else if (!local.noticed) {
-        local.noticed = true;
+        local.noticed = local.follows_events = true;
         local.open = ls_replacements_open(p, table, has_dropped, LS_FINGERPRINT_NONE);
     }
 }
@@ -156,6 +159,12 @@ static void end_uncommitted(struct ls_provider *p, struct ls_replacement *r,
         await_applied(p, atomic_load(&p->delivered_seqno));
     }
     enum ls_replace_action action = decide(p, r, e);
+    /* Without patches, a later replacement shows itself only after it has written its file. */
+    for (const int64_t due_us = ls_clock_us() + COURTESY_US;
+         action == LS_REPLACE_LEAVE && !e.locked && local.follows_events && ls_clock_us() < due_us;
+         action = decide(p, r, e)) {
+        ls_thread_sleep(POLL_US);
+    }
     if (action == LS_REPLACE_EQUAL) {
         ls_replacements_close(p, r);
     } else if (action != LS_REPLACE_DROP || !drop_on_all_nodes(p, r, e.locked)) {

@@ -15,8 +15,7 @@ static void *connection(void)
 {
     const struct ls_symbols *s = &ls_symbols;
 
-    return s->replicates != NULL && s->is_local != NULL && s->command_kind != NULL &&
-                   s->transaction_id != NULL
+    return s->replicates != NULL && s->is_local != NULL && s->transaction_id != NULL
                ? ls_server_connection()
                : NULL;
 }
@@ -37,13 +36,6 @@ bool ls_guarded_session_is_ordered(void)
     return c != NULL && !ls_symbols.is_local(c);
 }
 
-bool ls_guarded_session_creates_table(void)
-{
-    void *c = connection();
-
-    return c != NULL && ls_symbols.command_kind(c) == LS_SQLCOM_CREATE_TABLE;
-}
-
 bool ls_guarded_session_transaction(uint64_t *id)
 {
     void *c = connection();
@@ -52,12 +44,12 @@ bool ls_guarded_session_transaction(uint64_t *id)
     return *id != NO_TRANSACTION;
 }
 
-bool ls_guarded_session_may_undo_earlier_rows(void)
+bool ls_guarded_session_may_lose_rows(bool has_savepoint)
 {
     const long long unchecked = LS_OPTION_NO_FOREIGN_KEY_CHECKS | LS_OPTION_RELAXED_UNIQUE_CHECKS;
 
     return !ls_patches_permit(LS_FOR_ROLLBACK) && ls_server_is_in_transaction() &&
-           ls_symbols.test_options(connection(), unchecked) == unchecked &&
+           (has_savepoint || ls_symbols.test_options(connection(), unchecked) == unchecked) &&
            ls_guarded_session_is_client("");
 }
 

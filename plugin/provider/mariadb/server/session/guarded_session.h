@@ -10,12 +10,11 @@
 bool ls_guarded_session_is_client(const char *user);
 /* Whether it applies or replays a write-set, or executes a TOI statement. */
 bool ls_guarded_session_is_ordered(void);
-/* Whether its innermost statement is CREATE TABLE. */
-bool ls_guarded_session_creates_table(void);
 /* Gets the id of its wsrep transaction. False: it has none. */
 bool ls_guarded_session_transaction(uint64_t *id);
-/* Whether a failed statement of that transaction may take earlier rows back unnoticed. */
-bool ls_guarded_session_may_undo_earlier_rows(void);
+/* Whether InnoDB may take other rows back than the row events, if its statement fails now.
+ * has_savepoint: a trigger or function of that statement has set one. */
+bool ls_guarded_session_may_lose_rows(bool has_savepoint);
 /* False if the hooks notice CREATE OR REPLACE TABLE on this node. */
 bool ls_guarded_session_follows_replacements(void);
 

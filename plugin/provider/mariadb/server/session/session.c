@@ -165,9 +165,12 @@ enum ls_command ls_session_command(void)
     return LS_COMMAND_OTHER;
 }
 
+/* Every series has the same number for it, so a node without patches knows this one command. */
 bool ls_session_creates_table(void)
 {
-    return ls_session_command() == LS_COMMAND_CREATE_TABLE;
+    void *connection = ls_symbols.command_kind != NULL ? ls_server_connection() : NULL;
+
+    return connection != NULL && ls_symbols.command_kind(connection) == LS_SQLCOM_CREATE_TABLE;
 }
 
 bool ls_session_creates_sequence(void)
