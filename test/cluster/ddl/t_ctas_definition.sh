@@ -74,6 +74,7 @@ expect "OR REPLACE is refused too" grep -q "^ERROR 1180 .*Create the table first
 expect_same "  and the nodes have the same tables" "$(run 1 "SHOW TABLES")" "$(run 2 "SET wsrep_sync_wait = 15; SHOW TABLES")"
 expect "there was no vote" eval '! log_says 2 "initiates vote"'
 
+has_patches || exit 0 # such a node sends no DML as text
 must run 2 "SET wsrep_on = OFF; ALTER TABLE s ADD more INT"
 must run 1 "SET binlog_format = STATEMENT; INSERT INTO s VALUES (8, DEFAULT)"
 expect "an error in a write-set's text goes to the vote" wait_until 20 log_says 2 "initiates vote"

@@ -28,8 +28,10 @@ committed="SET SESSION TRANSACTION ISOLATION LEVEL READ COMMITTED"
 duplicate="INSERT IGNORE INTO p VALUES (1, 2, 'x')"
 expect "a duplicate whose removal would cascade is refused" is_refused 1 "$committed; $duplicate" "REPEATABLE READ"
 expect "  but not under REPEATABLE READ" run 1 "$duplicate"
-expect "  nor a new row, or a duplicate without children" run 1 "$committed; INSERT IGNORE INTO p VALUES (2, 1, 'y');
-    INSERT IGNORE INTO lone VALUES (1, 2, 'x'); REPLACE INTO lone VALUES (1, 3, 'x')"
+level=$committed
+has_patches || level="DO 0" # such a node refuses the statement, and not just a duplicate
+expect "  nor a new row, or a duplicate without children" run 1 "$level; INSERT IGNORE INTO p VALUES (2, 1, 'y');
+    $committed; INSERT IGNORE INTO lone VALUES (1, 2, 'x'); REPLACE INTO lone VALUES (1, 3, 'x')"
 expect "  and the child stays" on_both "SELECT CONCAT(COUNT(*), (SELECT COUNT(*) FROM p), (SELECT id FROM lone)) FROM c" 123
 
 must run 1 "CREATE SEQUENCE s INCREMENT BY 0 NOCACHE; CREATE TABLE drawn (id INT DEFAULT NEXTVAL(s) PRIMARY KEY)"
@@ -44,20 +46,27 @@ done
 expect "  and the rows stay" on_both "SELECT id FROM swapped" 1
 expect "  unless the session is local" run 1 "SET SESSION wsrep_on=OFF; ALTER TABLE spare DISCARD TABLESPACE"
 
-must session_open stream 1
-streamed="SET wsrep_trx_fragment_size = 1; UPDATE t.swapped SET id = id + 1; BEGIN; DO (SELECT 1 FROM t.swapped)"
-session stream "$streamed; SAVEPOINT a; INSERT INTO t.swapped VALUES (7); ROLLBACK TO a; COMMIT" >"$LS_WORK/answer"
-expect "a stream that returns before its first write is rolled back" grep -q "^ERROR 1213 " "$LS_WORK/answer"
-expect "  but not one that sets the savepoint again" is_silent session stream "$streamed; SAVEPOINT a;
-    INSERT INTO t.swapped VALUES (8); SAVEPOINT a; INSERT INTO t.swapped VALUES (9); ROLLBACK TO a; COMMIT"
-expect "  and no fragment stays" eventually on_both "SELECT COUNT(*) FROM mysql.wsrep_streaming_log" 0
-expect "  nor a row that was taken back" on_both "SELECT GROUP_CONCAT(id) FROM swapped" 3,8
+if has_patches; then # other nodes do not stream
+    must session_open stream 1
+    streamed="SET wsrep_trx_fragment_size = 1; UPDATE t.swapped SET id = id + 1; BEGIN; DO (SELECT 1 FROM t.swapped)"
+    session stream "$streamed; SAVEPOINT a; INSERT INTO t.swapped VALUES (7); ROLLBACK TO a; COMMIT" >"$LS_WORK/answer"
+    expect "a stream that returns before its first write is rolled back" grep -q "^ERROR 1213 " "$LS_WORK/answer"
+    expect "  but not one that sets the savepoint again" is_silent session stream "$streamed; SAVEPOINT a;
+        INSERT INTO t.swapped VALUES (8); SAVEPOINT a; INSERT INTO t.swapped VALUES (9); ROLLBACK TO a; COMMIT"
+    expect "  and no fragment stays" eventually on_both "SELECT COUNT(*) FROM mysql.wsrep_streaming_log" 0
+    expect "  nor a row that was taken back" on_both "SELECT GROUP_CONCAT(id) FROM swapped" 3,8
+fi
 
 must run 1 "CREATE TABLE parent (id INT PRIMARY KEY); INSERT INTO parent VALUES (1), (2);
     CREATE TABLE child (id INT AUTO_INCREMENT PRIMARY KEY, n INT UNIQUE, p INT, FOREIGN KEY (p) REFERENCES parent (id))
     WITH SYSTEM VERSIONING; INSERT INTO child VALUES (1, 1, 1)"
-expect "REPLACE of a versioned row takes another parent" run 1 "REPLACE INTO child (n, p) VALUES (1, 2)"
-expect "  but no missing one" fails_with 1452 "REPLACE INTO child (n, p) VALUES (1, 9)"
+if has_patches; then
+    expect "REPLACE of a versioned row takes another parent" run 1 "REPLACE INTO child (n, p) VALUES (1, 2)"
+    expect "  but no missing one" fails_with 1452 "REPLACE INTO child (n, p) VALUES (1, 9)"
+else
+    expect "REPLACE of a versioned row is refused" is_refused 1 "REPLACE INTO child (n, p) VALUES (1, 9)" "ON DUPLICATE KEY UPDATE"
+    expect "  and the advice works" run 1 "INSERT INTO child (n, p) VALUES (1, 2) ON DUPLICATE KEY UPDATE p = 2"
+fi
 printf '1\t9\n' >"$LS_WORK/rows.txt"
 run 1 "LOAD DATA LOCAL INFILE '$LS_WORK/rows.txt' REPLACE INTO TABLE child (n, p)" 2>/dev/null
 expect "  nor does LOAD DATA" on_both "SELECT COUNT(*) FROM child WHERE p = 9" 0

@@ -22,6 +22,12 @@ text="SET binlog_format = STATEMENT"
 
 printf '1\tone\n' >"$LS_WORK/rows.txt"
 load="LOAD DATA LOCAL INFILE '$LS_WORK/rows.txt' INTO TABLE b"
+if ! has_patches; then # such a node forces row events
+    expect "statements in another format commit" run 1 "$text; $load; INSERT INTO fired VALUES (); INSERT INTO a (v) SELECT v FROM seen"
+    expect "  with equal rows" tables_equal "1 2" t.a t.b t.fired
+    expect "a table that is versioned by transaction ids takes none" is_refused 1 "INSERT INTO noted VALUES (7, 'row')" "by timestamps"
+    exit 0
+fi
 for format in MIXED STATEMENT; do
     expect "LOAD DATA under $format is refused" is_refused 1 "SET binlog_format = $format; $load" "SET SESSION binlog_format=ROW"
 done

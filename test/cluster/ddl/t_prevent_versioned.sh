@@ -14,6 +14,10 @@ unlogged=("INSERT INTO v SELECT 5" "INSERT IGNORE INTO v SELECT 6" "REPLACE INTO
     "DELETE v FROM v JOIN s USING (x)")
 
 for key in "PRIMARY KEY" ""; do
+    if ! has_patches; then
+        expect "without patches each write is refused" grep -q "^ERROR 1180 .*by timestamps" <<<"$(versioned "BIGINT UNSIGNED" "$key" 2>&1)"
+        continue
+    fi
     must versioned "BIGINT UNSIGNED" "$key"
     for statement in "${unlogged[@]}"; do
         expect "$statement" is_refused 1 "$statement" "versioned by transaction ids"
