@@ -69,6 +69,7 @@ def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--least", type=int, required=True, help="how many tests must pass on the single server")
     parser.add_argument("--known", type=Path, help="the list of known differences")
+    parser.add_argument("--allowed", type=Path, help="a list of further differences, which need not occur")
     parser.add_argument("suite")
     parser.add_argument("single", type=Path)
     parser.add_argument("cluster", type=Path, nargs="?", help="without it, only --least is checked")
@@ -79,6 +80,7 @@ def main() -> int:
         faults.append(f"fewer than {args.least} tests pass on the single server, so the comparison proves nothing")
     if args.cluster is not None:
         found, listed = differences(args.single, args.cluster), known(args.known, args.suite) if args.known else set()
+        listed |= known(args.allowed, args.suite) & set(found) if args.allowed else set()
         print(f"    cluster: {summary(args.cluster)}; {len(found)} differences, {len(listed & set(found))} known")
         faults += [f"{args.suite} {name}\n        {details}" for name, details in found.items() if name not in listed]
         faults += [f"no longer differs, so remove it from {args.known.name}: {args.suite} {name}"

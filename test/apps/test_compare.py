@@ -13,7 +13,7 @@ def error(user, number, statement):
     return f"2026-03-01  9:00:00 {user}[{user}] @  [10.0.0.5] ERROR {number}: It has failed : {statement}\n"
 
 
-def passes(results=RESULTS, errors="", known="", single_errors="", least=1):
+def passes(results=RESULTS, errors="", known="", single_errors="", least=1, allowed=""):
     with tempfile.TemporaryDirectory() as name:
         work = Path(name)
         for side, texts in ("single", (RESULTS, single_errors)), ("cluster", (results, errors)):
@@ -21,8 +21,10 @@ def passes(results=RESULTS, errors="", known="", single_errors="", least=1):
             (work / side / "results").write_text(texts[0])
             (work / side / "errors").write_text(texts[1])
         (work / "known").write_text(known)
+        (work / "allowed").write_text(allowed)
         done = subprocess.run([Path(__file__).resolve().with_name("compare.py"), f"--least={least}", "--known=known",
-                               "s", "single", "cluster"], cwd=work, capture_output=True, text=True)
+                               "--allowed=allowed", "s", "single", "cluster"], cwd=work,
+                              capture_output=True, text=True)
     assert done.stderr == "", done.stderr
     return done.returncode == 0
 
@@ -48,6 +50,11 @@ class Compare(unittest.TestCase):
         self.assertTrue(passes("fail\tone\nfail\ttwo\n", known="s test one\n"))
         self.assertFalse(passes("fail\tone\nfail\ttwo\n", known="other test one\n"))
         self.assertFalse(passes(known="s test one\n"))
+
+    def test_an_allowed_difference_need_not_occur(self):
+        self.assertTrue(passes(allowed="s test one\n"))
+        self.assertTrue(passes("fail\tone\nfail\ttwo\n", allowed="s test one\n"))
+        self.assertFalse(passes("fail\tone\nfail\ttwo\n", allowed="s test two\n"))
 
 
 if __name__ == "__main__":
