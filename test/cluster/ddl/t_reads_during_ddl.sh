@@ -18,7 +18,7 @@ runs() { sql "$1" "SHOW FULL PROCESSLIST" | grep -qF "$2"; }
 slow 1 2 3
 sql 1 "ALTER TABLE t.m ADD KEY (v), ALGORITHM=COPY" &
 alter=$!
-for i in 1 2 3; do must wait_until 60 runs $i "copy to tmp table"; done
+for i in 1 2 3; do must wait_until 60 runs $i "ALTER TABLE t.m"; done
 sql 1 "UPDATE t.r SET v = 1" &
 update=$!
 must wait_until 60 runs 1 "UPDATE t.r"
