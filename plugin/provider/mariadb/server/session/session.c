@@ -60,7 +60,7 @@ static const char *const readers[] = {"select",       "update",        "update_m
                                       "delete_multi", "insert_select", "replace_select", "ha_read"};
 #define READER_COUNT (sizeof(readers) / sizeof(readers[0]))
 static uintptr_t reader_numbers[READER_COUNT];
-static uintptr_t flush_number, backup_number, create_sequence_number;
+static uintptr_t flush_number, backup_number, lock_tables_number, create_sequence_number;
 
 static const struct {
     const char *name;
@@ -139,6 +139,7 @@ void ls_session_find(void)
     if (ls_symbols.counters != NULL) {
         flush_number = number_of("flush");
         backup_number = number_of("backup");
+        lock_tables_number = number_of("lock_tables");
         create_sequence_number = number_of("create_sequence");
     }
 }
@@ -241,7 +242,8 @@ bool ls_session_selects(void)
 
 bool ls_session_locks_tables(void)
 {
-    return is_command("lock_tables");
+    return lock_tables_number != 0 && ls_session_command() == LS_COMMAND_OTHER &&
+           (uintptr_t)ls_symbols.command_kind(ls_server_connection()) == lock_tables_number;
 }
 
 bool ls_session_has_only_prepared(void)
