@@ -23,6 +23,7 @@
 #define LS_FORMAT_TRANSPARENT 8
 #define LS_FORMAT_TIEBREAKER 10 /* the first with ls_missing.votes */
 #define LS_FORMAT_STALLED 10    /* the first with ls_member.stalled */
+#define LS_FORMAT_LIMITED 10    /* the first with LS_WRITE_ABILITY_LIMITED */
 
 #define LS_MAX_MEMBERS 32
 #define LS_MAX_REMOVED 128
@@ -167,8 +168,9 @@ enum ls_move_reason {
     LS_MOVE_STALLED = 7,
     LS_MOVE_PREFERRED = 8,
     LS_MOVE_UNCHECKED = 9,
+    LS_MOVE_LIMITED = 10, /* from LS_FORMAT_LIMITED on */
 };
-#define LS_MOVE_MAX LS_MOVE_UNCHECKED
+#define LS_MOVE_MAX LS_MOVE_LIMITED
 
 /* The writer, and its last move (rule 63, the writer). It stays named after a failure, until it has
  * a successor. */

@@ -120,6 +120,7 @@ struct ls_core_params {
     uint8_t unwilling;     /* takes no writes (read_only), so prefers not to lead */
     uint8_t write_ability; /* enum ls_write_ability (rule 63) */
     uint8_t proxy_checked; /* a proxy checks whether this node is the writer */
+    uint8_t limited;       /* its server lacks a part of cluster.transparent (rule 63) */
     uint8_t sync_grade;    /* ls_sync_grade() of the log's disk */
     /* cluster.transparent, for a bootstrap without a log (rule 65, the switch). */
     uint8_t transparent;

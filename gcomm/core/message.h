@@ -39,7 +39,8 @@ enum ls_msg_type {
 };
 
 enum ls_write_ability_flag {
-    LS_WRITE_ABILITY_CHECKED = 1, /* a proxy checks the sender */
+    LS_WRITE_ABILITY_CHECKED = 1,   /* a proxy checks the sender */
+    LS_WRITE_ABILITY_LIMITED = 128, /* see ls_core_params; only from LS_FORMAT_LIMITED on */
 };
 /* The other bits are the sender's ls_sync_grade(). */
 #define LS_WRITE_ABILITY_GRADE_SHIFT 1

@@ -59,6 +59,7 @@ static void tell(struct ls_core *c)
 
     note(c, own, value, checked);
     own->sync_grade = c->params.sync_grade;
+    own->limited = c->params.limited != 0 && c->latest.format >= LS_FORMAT_LIMITED;
     for (uint32_t i = 0; i < c->peer_count; i++) {
         struct peer *p = &c->peers[i];
 
@@ -67,6 +68,7 @@ static void tell(struct ls_core *c)
             struct ls_msg *m = core_send(c, &p->id, LS_MSG_WRITE_ABILITY);
 
             m->flags = (uint8_t)((checked ? LS_WRITE_ABILITY_CHECKED : 0) |
+                                 (own->limited ? LS_WRITE_ABILITY_LIMITED : 0) |
                                  own->sync_grade << LS_WRITE_ABILITY_GRADE_SHIFT);
             m->u.write_ability = (uint8_t)value;
             p->writer.told_us = c->now_us;
@@ -199,7 +201,9 @@ void core_writer_on_write_ability(struct ls_core *c, struct peer *p, const struc
 {
     note(c, &p->writer.reported, (enum ls_write_ability)m->u.write_ability,
          (m->flags & LS_WRITE_ABILITY_CHECKED) != 0);
-    p->writer.reported.sync_grade = m->flags >> LS_WRITE_ABILITY_GRADE_SHIFT;
+    p->writer.reported.limited = (m->flags & LS_WRITE_ABILITY_LIMITED) != 0;
+    p->writer.reported.sync_grade =
+        (m->flags & ~LS_WRITE_ABILITY_LIMITED) >> LS_WRITE_ABILITY_GRADE_SHIFT;
 }
 
 void core_writer_peer_up(struct ls_core *c, struct peer *p, bool fresh)
@@ -285,6 +289,8 @@ static struct ls_writer_node describe(struct ls_core *c, const struct ls_config 
         .write_ability_us = c->now_us - s->since_us,
         .checked_us = s->known ? c->now_us - s->checked_since_us : 0,
         .preferred = config->plan.writer[0] != '\0' && strcmp(m->name, config->plan.writer) == 0,
+        .limited = s->limited && config->format >= LS_FORMAT_LIMITED &&
+                   config->plan.transparent_since != 0,
         .sync_grade = s->sync_grade,
         .leads = self,
         .applied = self ? c->applied : p->progress.applied};

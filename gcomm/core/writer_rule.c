@@ -118,6 +118,7 @@ static bool is_better(const struct ls_writer_facts *f, const struct ls_writer_no
            : a->checked != b->checked             ? a->checked
            : a_slow != b_slow                     ? b_slow
            : a->preferred != b->preferred         ? a->preferred
+           : a->limited != b->limited             ? b->limited
            : (a->weight == 0) != (b->weight == 0) ? b->weight == 0
            : a->leads != b->leads                 ? a->leads
                                                   : a->applied > b->applied;
@@ -157,6 +158,9 @@ static enum ls_move_reason why_replaced(const struct ls_writer_facts *f,
 
     if (as_good && by->preferred) {
         return LS_MOVE_PREFERRED;
+    }
+    if (as_good && w->limited && !by->limited && !w->preferred) {
+        return LS_MOVE_LIMITED;
     }
     if (as_good && f->slow_us >= LS_WRITER_SLOW_US + added_wait_us(f, LS_WRITER_SLOW_US)) {
         return LS_MOVE_STALLED;
@@ -205,6 +209,7 @@ const char *ls_move_text(const struct ls_appointment *a, enum ls_move_cause caus
         [LS_MOVE_STALLED] = {"the clients of ", " could not commit in time"},
         [LS_MOVE_PREFERRED] = {"a switchover prefers it to ", ""},
         [LS_MOVE_UNCHECKED] = {"no proxy checked ", ""},
+        [LS_MOVE_LIMITED] = {"the server of ", " lacks patches for cluster.transparent"},
     };
     static const struct text causes[] = {
         [LS_CAUSE_SLOW_SYNCS] = {"the disk of ", " synced many times slower than a quorum's"},

@@ -44,6 +44,7 @@ struct ls_writer_node {
     int64_t write_ability_us; /* for how long each of the two has been so */
     int64_t checked_us;
     bool preferred;     /* by the operator (rule 54, the operator's plan) */
+    bool limited;       /* cluster.transparent is on, and its server lacks a part of that */
     uint32_t weight;    /* 0 if it does not vote */
     uint8_t sync_grade; /* see ls_sync_grade() */
     bool leads;

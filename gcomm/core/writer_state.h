@@ -8,7 +8,7 @@
 struct self_report {
     bool known;
     enum ls_write_ability value;
-    bool checked;
+    bool checked, limited;
     uint8_t sync_grade;
     int64_t since_us, checked_since_us; /* when each last changed */
 };

@@ -18,6 +18,7 @@
 #include "plugin/provider/node/state.h"
 #include "plugin/provider/node/storage.h"
 #include "plugin/provider/stats/jobs.h"
+#include "plugin/provider/transparent/facts.h"
 
 #include "gcomm/options/engine_options.h"
 #include "sst/state/fence.h"
@@ -123,6 +124,7 @@ void ls_set_option_fill_params(const struct ls_provider *p, struct ls_core_param
     params->stalled = p->root->stalled;
     params->write_ability = (uint8_t)p->root->write_ability;
     params->proxy_checked = p->root->proxy_checked;
+    params->limited = ls_node_transparent_hooks(p) == LS_HOOKS_LACKING;
     params->may_differ = p->root->may_differ;
     params->transparent = p->root->transparent_seed;
     params->other_engines = p->root->engines_seed;

@@ -12,8 +12,8 @@
 #define SHORT_US 1000000
 
 /* A node is words: its write ability; "new" if that has just changed; "checked"; "lately" if that
- * or its absence has just begun; "preferred", "weightless", "leads" and "ahead". Its syncs take 1
- * ms, or "20ms", "200ms" or an "unmeasured" time. */
+ * or its absence has just begun; "preferred", "limited", "weightless", "leads" and "ahead". Its
+ * syncs take 1 ms, or "20ms", "200ms" or an "unmeasured" time. */
 static const struct row {
     const char *name;
     const char *writer; /* NULL: none. With "young" it was appointed just now. With "again" or
@@ -69,6 +69,11 @@ static const struct row {
     {"to a late one", "able", {"able", "late preferred"}, LS_MOVE_NONE, 0},
     {"to an unchecked one", "able checked", {"late", "able preferred"}, LS_MOVE_NONE, 0},
 
+    {"patches come before the leader", "none", {"able limited leads", "able"}, LS_MOVE_FAILED, 1},
+    {"a writer without them", "able limited", {"able limited leads", "able"}, LS_MOVE_LIMITED, 1},
+    {"beside others without them", "able limited", {"able limited", "late"}, LS_MOVE_NONE, 0},
+    {"that the operator prefers", "able limited preferred", {"able", "able"}, LS_MOVE_NONE, 0},
+
     {"the proxy misses the writer", "able", {"able leads", "able checked"}, LS_MOVE_UNCHECKED, 1},
     {"also a preferred one", "able preferred", {"able checked", "able"}, LS_MOVE_UNCHECKED, 0},
     {"and reaches only a late node", "able", {"able", "late checked"}, LS_MOVE_NONE, 0},
@@ -97,6 +102,7 @@ static struct ls_writer_node node_of(const char *words)
                                    .checked = has(words, "checked"),
                                    .checked_us = has(words, "lately") ? SHORT_US : LONG_US,
                                    .preferred = has(words, "preferred"),
+                                   .limited = has(words, "limited"),
                                    .weight = !has(words, "weightless"),
                                    .sync_grade = ls_sync_grade(has(words, "200ms")        ? 200000
                                                                : has(words, "20ms")       ? 20000
