@@ -5,6 +5,7 @@
 
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/cluster/members.h"
+#include "plugin/records/abilities.h"
 #include "wsrep/base/alloc.h"
 
 #include <mysqld_error.h>
@@ -92,6 +93,34 @@ static bool is_transparent(const struct ls_ctl_node *n)
 static bool is_writer(const struct ls_ctl_node *n)
 {
     return strcmp(ls_ctl_writer_name(n), n->name) == 0;
+}
+
+/* Returns the writer's name if its server cannot run shared events, and else NULL. */
+static const char *unable_writer(const struct ls_ctl_cluster *c)
+{
+    LS_EACH_NODE (n, c) {
+        json_auto_t *members = ls_ctl_is_synced(n) ? ls_ctl_members(n) : NULL;
+
+        LS_EACH_JSON (member, members) {
+            const json_t *lacks = json_object_get(member, "server_lacks");
+
+            LS_EACH_JSON (name, lacks) {
+                if (ls_ctl_json_is(member, "name", ls_ctl_writer_name(n)) && json_is_string(name) &&
+                    strcmp(json_string_value(name), ls_ability_first(LS_CAN_SHARE_EVENTS)->name) ==
+                        0) {
+                    return ls_ctl_writer_name(n);
+                }
+            }
+        }
+    }
+    return NULL;
+}
+
+/* Whether the event is the cluster's, and meant to run. */
+static bool awaits_writer(const json_t *e)
+{
+    return ls_ctl_json_is(json_object_get(e, "row"), "originator", "0") &&
+           json_object_get(e, "intended") == NULL && json_object_get(e, "unknown") == NULL;
 }
 
 /* For each event's name in SQL: {"row", "nodes" that run it, "seen", "intended", "scheduled",
@@ -232,8 +261,8 @@ json_t *ls_doctor_event_findings(const struct ls_ctl_cluster *c)
     json_auto_t *events = json_object();
     json_t *findings = json_array(), *e;
     struct group several = {0}, none = {0}, unscheduled = {0}, unknown = {0}, shared = {0};
-    struct group local = {0};
-    bool knows_writer = false;
+    struct group local = {0}, stopped = {0};
+    bool knows_writer = false, is_stopped_scheduled = false;
     struct ls_ctl_cluster nodes = *c;
     const char *name;
 
@@ -248,11 +277,17 @@ json_t *ls_doctor_event_findings(const struct ls_ctl_cluster *c)
     /* A node that was not read, or not named with --node, may be the one that runs it. */
     const bool has_all = !c->listed || ls_ctl_status_number(c->nodes[0], "wsrep_cluster_size", 0) <=
                                            (int64_t)c->count;
+    const char *unable = json_object_size(events) > 0 ? unable_writer(c) : NULL;
+
     json_object_foreach(events, name, e)
     {
         size_t runners = json_array_size(json_object_get(e, "nodes"));
 
-        if (json_object_get(e, "shared") != NULL) {
+        if (unable != NULL && awaits_writer(e)) {
+            json_array_clear(json_object_get(e, "nodes"));
+            add_event(&stopped, name, e);
+            is_stopped_scheduled |= json_object_get(e, "scheduled") != NULL;
+        } else if (json_object_get(e, "shared") != NULL) {
             json_array_clear(json_object_get(e, "nodes"));
             add_event(knows_writer && json_object_get(e, "on_writer") == NULL ? &local : &shared,
                       name, e);
@@ -278,6 +313,12 @@ json_t *ls_doctor_event_findings(const struct ls_ctl_cluster *c)
     conclude_without_sql(findings, &local, true, "no node, because the writer lacks it",
                          "Create it with wsrep_on=ON, as CREATE OR REPLACE EVENT, so that all "
                          "nodes have it.");
+    LS_AUTO char *where = ls_ctl_format("no node, because the writer %s lacks the patches for it",
+                                        unable != NULL ? unable : "");
+    conclude_without_sql(findings, &stopped, is_stopped_scheduled, where,
+                         "Make a node with the patches the writer. If there is none, run "
+                         "`lockstepctl set cluster.transparent=no`, and drop and create the event "
+                         "again on the node that is to run it.");
     conclude_shared(findings, &shared, c);
     free((void *)rows);
     return findings;
