@@ -8,10 +8,11 @@
  *
  * Any other table, as with PRIMARY KEY (id, day), would take both rows. So each id gets a
  * certification key. That leaves write-sets which were applied while the transaction ran: it fails
- * if one of them has inserted into the table.
+ * if one of them has inserted an id of the same *class*, which is the table and the id's remainder
+ * by LS_ID_CLASSES. The steps of up to six nodes (id_sharing.h) have no class in common.
  *
- * A table is the 64-bit hash of its name. A tick is any count that never falls, and that tells
- * whether a transaction began after a moment. The caller locks. */
+ * A "table" below is the 64-bit hash of such a class. A tick is any count that never falls, and
+ * that tells whether a transaction began after a moment. The caller locks. */
 #ifndef LS_CERT_ORDER_ID_RULE_H
 #define LS_CERT_ORDER_ID_RULE_H
 
@@ -56,6 +57,7 @@ struct ls_id_tables {
 void ls_id_tables_add(struct ls_id_tables *set, uint64_t table);
 void ls_id_tables_free(struct ls_id_tables *set);
 
+#define LS_ID_CLASSES 60
 #define LS_ID_TABLES_KEPT 4096
 
 /* What this node has applied. All zero at first. */

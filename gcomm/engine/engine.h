@@ -100,6 +100,7 @@ struct ls_engine_options {
      * wait; and one from another node's report. Both may be NULL. */
     bool (*next_job)(void *ctx, bool due, char out[LS_REPORT_JOB_SIZE]);
     void (*job_received)(void *ctx, const char *text, size_t size);
+    void (*hint_received)(void *ctx, uint64_t value); /* as the chore (hints.h); may be NULL */
     void *chore_ctx;
     /* Called periodically while a long log is read at the start. */
     void (*reading)(void *ctx);

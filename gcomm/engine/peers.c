@@ -229,6 +229,11 @@ static void on_signal(void *ctx, const struct ls_uuid *peer, enum ls_signal sign
     case LS_SIGNAL_COMMITTED_BY:
         engine_peer_commits_signal(e, p, signal, value);
         break;
+    case LS_SIGNAL_HINT:
+        if (e->opt.hint_received != NULL) {
+            e->opt.hint_received(e->opt.chore_ctx, value);
+        }
+        break;
     case LS_SIGNAL_WANT_APPLIED:
         engine_peer_applied_wanted(e, p, value);
         break;

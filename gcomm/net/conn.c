@@ -201,7 +201,7 @@ static bool is_signal(uint8_t type)
 {
     return (type >= LS_FRAME_PING && type <= LS_FRAME_FLOW) || type == LS_FRAME_WANT_APPLIED ||
            type == LS_FRAME_APPLIED || type == LS_FRAME_EMPTY || type == LS_FRAME_SST_BYTES ||
-           (type >= LS_FRAME_PERIOD && type <= LS_FRAME_COMMITTED_BY) ||
+           (type >= LS_FRAME_PERIOD && type <= LS_FRAME_HINT) ||
            (type >= LS_FRAME_ASK_ORDERED && type <= LS_FRAME_EXPECTS);
 }
 

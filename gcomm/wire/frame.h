@@ -57,6 +57,7 @@ enum ls_frame_type {
     LS_FRAME_ASK_COMMITTED = 91, /* a question's number */
     LS_FRAME_COMMITTED = 92,     /* the last seqno that the sender has committed */
     LS_FRAME_COMMITTED_BY = 93,  /* the question that the last COMMITTED answers */
+    LS_FRAME_HINT = 94,          /* from version 10 on, for the provider (gcomm/engine/hints.h) */
 };
 
 struct ls_frame {

@@ -32,6 +32,7 @@
 #include "plugin/provider/transfer/transport.h"
 #include "plugin/provider/transparent/engine_choice.h"
 #include "plugin/provider/transparent/facts.h"
+#include "plugin/provider/transparent/id_steps.h"
 #include "plugin/provider/unapplied.h"
 
 #include "certification/index/index.h"
@@ -126,6 +127,7 @@ static void fill_engine_options(struct ls_provider *p, const struct ls_provider_
     o->binlog_dir = ls_disk_space_binlog_dir;
     o->next_job = ls_jobs_next;
     o->job_received = ls_jobs_received;
+    o->hint_received = ls_transparent_steps_hint;
     o->chore_ctx = p;
     o->diverged = ls_joiner_distrust;
     o->unproven = discard_unproven;

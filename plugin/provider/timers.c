@@ -25,6 +25,7 @@
 #include "plugin/provider/transfer/ist_sender.h"
 #include "plugin/provider/transfer/transport.h"
 #include "plugin/provider/transfer/watch.h"
+#include "plugin/provider/transparent/id_steps.h"
 #include "plugin/provider/transparent/locks.h"
 
 #include "wsrep/base/logger.h"
@@ -186,7 +187,8 @@ void ls_timers_tick(void *ctx, bool minority)
     ls_transport_tick(p);
     ls_locks_tick(p);
     ls_fitness_tick(p);
-    if (ls_change_watch(p)) {
+    const bool may_sync = ls_transparent_steps_tick(p);
+    if (ls_change_watch(p) || may_sync) {
         ls_state_check_sync(p);
     }
     /* An open stream survives a short partition, but not its client's reaction to error 1047, which

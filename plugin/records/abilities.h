@@ -30,6 +30,8 @@ enum ls_ability {
 #define LS_ABILITIES_ALL (((unsigned)LS_CAN_CONVERT_ENGINES << 1) - 1)
 /* No ability, but sent with them: the operator has chosen cluster.transparent=no on that node. */
 #define LS_DECLINES_SWITCH (1U << 31)
+/* Likewise: it can generate consecutive ids, but counts in steps now. */
+#define LS_COUNTS_IN_STEPS (1U << 29)
 
 struct ls_ability_text {
     unsigned bit;
@@ -57,9 +59,10 @@ static inline const struct ls_ability_text *ls_ability_texts(void)
         {LS_CAN_FOLLOW_COLLATIONS, "default-collations",
          "follow the character_set_collations of another node",
          "Run the statement after SET character_set_collations='', and name each collation"},
-        {LS_CAN_SHARE_IDS, "transparent-ids", "generate consecutive ids", "its ids count in steps"},
+        {LS_CAN_SHARE_IDS, "transparent-ids", "generate consecutive ids",
+         "ids count in steps on all nodes"},
         {LS_CAN_SHARE_LOCKS, "transparent-locks", "share named locks",
-         "its GET_LOCK() holds on that node only"},
+         "its GET_LOCK() and FOR UPDATE hold on that node only"},
         {LS_CAN_SHARE_SEQUENCES, "transparent-sequences", "reserve the values of a sequence",
          "it refuses statements that use a sequence"},
         {LS_CAN_SHARE_EVENTS, "transparent-events", "share events",

@@ -57,6 +57,9 @@
 #define LS_COM_SLAVE_SQL 253
 #define LS_SQLCOM_SELECT 0
 #define LS_SQLCOM_CREATE_TABLE 1
+#define LS_SQLCOM_INSERT 5
+#define LS_SQLCOM_REPLACE 40
+#define LS_TL_WRITE_ALLOW_WRITE 7 /* the first thr_lock_type that writes */
 #define LS_SQLCOM_SHOW_STATUS 16
 #define LS_WSREP_SYNC_WAIT_BEFORE_READ 1
 #define LS_WSREP_SYNC_WAIT_BEFORE_UPDATE_DELETE 2
@@ -176,10 +179,22 @@ enum ls_pending_error {
 /* Distances in a handler's table, from the functions of symbols.h. From before_extra: */
 #define LS_TO_EXTRA 2
 /* From after_scans: */
+#define LS_TO_INDEX_FIND (-25)
 #define LS_TO_INDEX_READ (-24)
+#define LS_TO_INDEX_NEXT (-23)
 #define LS_TO_PREVIOUS (-22)
+#define LS_TO_INDEX_FIRST (-21)
+#define LS_TO_INDEX_LAST (-20)
+#define LS_TO_NEXT_SAME (-19)
+#define LS_TO_INDEX_FIND_LAST (-18)
 #define LS_TO_RANGE (-11)
+#define LS_TO_TEXT_READ (-4)
 #define LS_TO_NEXT (-3)
+#define LS_TO_AT_POSITION (-2)
+#define LS_TO_POSITION 4
+#define LS_TO_UNLOCK_ROW 15
+#define LS_TO_STATEMENT 16
+#define LS_TO_RESERVE_IDS 19
 /* From among_writes. InnoDB inherits the functions of the first two: */
 #define LS_TO_FIRST_INHERITED (-13)
 #define LS_TO_SECOND_INHERITED (-11)

@@ -77,6 +77,8 @@ INLINE void check_row()
     ROW(slots.commit_ordered, WORD(handlerton, commit_ordered));
     ROW(slots.prepare_ordered, WORD(handlerton, prepare_ordered));
     ROW(slots.set_checkpoint, WORD(handlerton, set_checkpoint));
+    ROW(engine_to_position, WORD(handler, ref) - WORD(handler, ht));
+    ROW(engine_to_position, WORD(handler, dup_ref) - 1 - WORD(handler, ht));
     ROW(create_table_engine_at, AT(Sql_cmd_create_table, m_storage_engine_name));
     ROW(sequence.increment, AT(SEQUENCE, increment));
     ROW(sequence.cache, AT(SEQUENCE, cache));
@@ -154,6 +156,18 @@ INLINE void check_slots()
     IS(LS_TO_PREVIOUS, DISTANCE(read_first_row, index_prev));
     IS(LS_TO_RANGE, DISTANCE(read_first_row, read_range_first));
     IS(LS_TO_NEXT, DISTANCE(read_first_row, rnd_next));
+    IS(LS_TO_INDEX_FIND, DISTANCE(read_first_row, index_read_map));
+    IS(LS_TO_INDEX_NEXT, DISTANCE(read_first_row, index_next));
+    IS(LS_TO_INDEX_FIRST, DISTANCE(read_first_row, index_first));
+    IS(LS_TO_INDEX_LAST, DISTANCE(read_first_row, index_last));
+    IS(LS_TO_NEXT_SAME, DISTANCE(read_first_row, index_next_same));
+    IS(LS_TO_INDEX_FIND_LAST, DISTANCE(read_first_row, index_read_last_map));
+    IS(LS_TO_TEXT_READ, DISTANCE(read_first_row, ft_read));
+    IS(LS_TO_AT_POSITION, DISTANCE(read_first_row, rnd_pos));
+    IS(LS_TO_POSITION, DISTANCE(read_first_row, position));
+    IS(LS_TO_UNLOCK_ROW, DISTANCE(read_first_row, unlock_row));
+    IS(LS_TO_STATEMENT, DISTANCE(read_first_row, start_stmt));
+    IS(LS_TO_RESERVE_IDS, DISTANCE(read_first_row, get_auto_increment));
     IS(LS_TO_FIRST_INHERITED, DISTANCE(update_first_row, use_hidden_primary_key));
     IS(LS_TO_SECOND_INHERITED, DISTANCE(update_first_row, engine_name));
     IS(LS_TO_ALTER, DISTANCE(update_first_row, inplace_alter_table));

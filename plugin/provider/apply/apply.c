@@ -31,6 +31,7 @@
 #include "plugin/provider/mariadb/server/durability/innodb.h"
 #include "plugin/provider/mariadb/server/session/session.h"
 #include "plugin/provider/mariadb/server/session/variables.h"
+#include "plugin/provider/mariadb/server/transparent/row_claims.h"
 #include "plugin/provider/node/backup_hold.h"
 #include "plugin/provider/node/binlog.h"
 #include "plugin/provider/node/fatal.h"
@@ -409,6 +410,9 @@ static bool call_server(struct ls_provider *p, void *recv_ctx, const struct ls_i
                                          exit_loop};
     bool ok = present_or_build(p, &call, r);
     ls_node_binlog_apply_end();
+    if (has_rows) {
+        ls_row_claims_post(&view);
+    }
     if (has_rows && (flags & LS_WS_PA_UNSAFE) != 0) {
         ls_leftover_table_note(r->rows);
     }

@@ -52,6 +52,9 @@
 
 #include "gcomm/log/segment.h"
 #include "plugin/provider/mariadb/hooks/binlog.h"
+#include "plugin/provider/mariadb/hooks/id_steps.h"
+#include "plugin/provider/mariadb/server/transparent/row_claims.h"
+#include "plugin/provider/transparent/client/locking_reads.h"
 #include "wsrep/base/assert.h"
 #include "wsrep/base/logger.h"
 #include "wsrep/os/clock.h"
@@ -295,6 +298,7 @@ static void tell(struct ls_provider *p, const struct ls_trx *trx, uint32_t flags
     case LS_TELL_NOTHING:
         break;
     case LS_TELL_CONFLICT:
+        ls_id_steps_note_loss(trx->rows.tables, trx->rows.table_count);
         atomic_fetch_add(&p->counters.local_cert_failures, 1);
         break;
     case LS_TELL_CLIENT:
@@ -329,6 +333,8 @@ static void tell(struct ls_provider *p, const struct ls_trx *trx, uint32_t flags
 static wsrep_status_t build(struct ls_provider *p, struct ls_trx *trx, uint32_t *flags)
 {
     struct ls_writes writes = ls_writes_read(p, trx, *flags);
+
+    writes.objections.may_miss_conflict |= ls_locking_reads_are_overtaken(trx, *flags);
     const struct ls_write_refusal refusal = ls_objections_judge(&writes.objections);
     wsrep_status_t rc = refusal.status;
 
@@ -740,6 +746,7 @@ static wsrep_status_t release(struct ls_provider *p, wsrep_ws_handle_t *handle, 
     if (trx == NULL) {
         const bool was_victim = ls_loser_record(p, handle->trx_id, NULL);
 
+        ls_row_claims_forget(handle->trx_id);
         ls_client_replace_end(p, false, false);
         *ending = was_victim ? ENDS_LOST : ENDS_PLAINLY;
         return WSREP_OK;
@@ -759,6 +766,10 @@ static wsrep_status_t release(struct ls_provider *p, wsrep_ws_handle_t *handle, 
     int64_t wait_us =
         committed || lost ? ls_backoff_count(&p->client->backoff, lost, ls_clock_us()) : 0;
     wait_us += ls_table_fence_pause_us(trx);
+    ls_row_claims_forget(trx->id);
+    if (lost) {
+        ls_id_steps_note_loss(trx->rows.tables, trx->rows.table_count);
+    }
     if (committed) {
         atomic_fetch_add(&p->counters.local_commits, 1);
         ls_proxy_clients_note_commit();

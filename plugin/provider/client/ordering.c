@@ -9,6 +9,7 @@
 #include "plugin/provider/client/stream_keys.h"
 #include "plugin/provider/client/writes.h"
 #include "plugin/provider/order/trx.h"
+#include "plugin/provider/transparent/client/locking_reads.h"
 
 #include "wsrep/base/assert.h"
 
@@ -51,6 +52,7 @@ uint32_t ls_ordering_decide(struct ls_provider *p, struct ls_trx *trx, struct ls
     LS_ASSERT((flags & LS_WS_PA_UNSAFE) != 0 ||
               (w->filled.count == 0 && trx->rows.removed.count == 0));
     ls_row_keys_add_hashes(trx);
+    ls_locking_reads_add_keys(trx, flags);
     ls_stream_keys_add(p, trx, w, (flags & LS_WS_TRX_END) == 0);
     add_table_keys(trx, w, flags);
     if (trx->append_rc == LS_OK) {

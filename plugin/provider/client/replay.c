@@ -13,6 +13,7 @@
 #include "plugin/provider/mariadb/server/applier/cascade_tables.h"
 #include "plugin/provider/mariadb/server/durability/innodb.h"
 #include "plugin/provider/mariadb/server/locks/victim.h"
+#include "plugin/provider/mariadb/server/transparent/row_claims.h"
 #include "plugin/provider/node/binlog.h"
 #include "plugin/provider/node/fatal.h"
 #include "plugin/provider/node/node.h"
@@ -65,6 +66,7 @@ static wsrep_status_t replay_entry(struct ls_provider *p, struct ls_trx *trx, vo
             if (ls_apply_replay(p, trx_ctx, &handle, trx->flags, &data, &meta)) {
                 rc = WSREP_OK;
             }
+            ls_row_claims_post(&view); /* its rows were without their locks meanwhile */
             ls_running_local_end(&p->running);
             ls_node_binlog_apply_end();
             ls_spill_free(rewritten);

@@ -17,6 +17,7 @@
 #include "certification/index/index.h"
 #include "plugin/binlog/events.h"
 #include "plugin/binlog/unlogged.h"
+#include "plugin/provider/mariadb/server/transparent/row_claims.h"
 #include "wsrep/base/assert.h"
 #include "wsrep/os/clock.h"
 
@@ -66,6 +67,11 @@ static void before_send(struct ls_submission *s)
         seen = trx->ids_seen; /* so that certification compares the ids */
     }
     if (trx->may_repeat_ids && !ls_generated_ids_began_after_switch(trx->id)) {
+        seen = LS_WS_NOTHING_SEEN;
+    }
+    /* Rule 72 (locking reads): a write-set up to `seen` has been posted by now. */
+    if (!trx->fragment && (trx->flags & (LS_WS_ISOLATION | LS_WS_CHANGE | LS_WS_ROLLBACK)) == 0 &&
+        ls_row_claims_are_overtaken(trx->id)) {
         seen = LS_WS_NOTHING_SEEN;
     }
     if (atomic_load(&p->state.inconsistent)) { /* seqnos advance, but nothing is applied */

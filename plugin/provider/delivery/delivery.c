@@ -14,6 +14,7 @@
 #include "plugin/provider/ddl/surveys.h"
 #include "plugin/provider/delivery/context.h"
 #include "plugin/provider/delivery/membership.h"
+#include "plugin/provider/mariadb/hooks/id_steps.h"
 #include "plugin/provider/node/fills.h"
 #include "plugin/provider/node/gate.h"
 #include "plugin/provider/node/node.h"
@@ -240,6 +241,7 @@ static struct certified read_writeset(struct ls_provider *p, const struct ls_str
     if ((ws.header.flags & LS_WS_ISOLATION) != 0) {
         ls_ddl_ordered(p, e, &ws.header, is_of_this_connection(p, e));
         ls_streams_statement(&p->streams, e->seqno, &view);
+        ls_id_steps_note_ddl(&view);
     }
     if ((ws.header.flags & LS_WS_CHANGE) != 0) {
         ls_deferred_follow(p, &view);

@@ -34,6 +34,8 @@ const struct ls_guarantee_row ls_guarantees[] = {
      LS_FOR_ROLLBACK | LS_FOR_KEYS},
     {LS_FOR_LOCKS, "transparent-locks", "cluster.transparent is refused, or named locks are local",
      LS_FOR_DEADLOCK | LS_FOR_EQUAL_DDL},
+    {LS_FOR_ROW_LOCKS, "transparent-rows", "SELECT ... FOR UPDATE locks rows on this node only",
+     LS_FOR_IDS | LS_FOR_SEARCH},
     {LS_FOR_SEQUENCES, "transparent-sequences",
      "cluster.transparent is refused, or sequences are limited", LS_FOR_KEYS | LS_FOR_EQUAL_DDL},
     {LS_FOR_TABLES, "transparent-tables", "cluster.transparent is refused, or MyISAM tables are",

@@ -4,6 +4,7 @@
 
 #include "plugin/provider/mariadb/abilities.h"
 #include "plugin/provider/mariadb/server/abi/server.h"
+#include "plugin/provider/mariadb/server/transparent/id_step.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/restrictions.h"
 #include "plugin/provider/transparent/facts.h"
@@ -29,6 +30,7 @@ void ls_node_abilities_report(const struct ls_provider *p, struct ls_report *out
         out->abilities =
             ls_abilities_of_server() | (ls_node_transparent_is_declined() ? LS_DECLINES_SWITCH : 0);
         out->abilities |= ls_restrictions_missing_setting() == NULL ? LS_HAS_NEEDED_SETTINGS : 0;
+        out->abilities |= ls_id_step_is_one() ? 0 : LS_COUNTS_IN_STEPS;
         out->hooks = ls_node_transparent_hooks(p);
     }
 }
@@ -107,8 +109,10 @@ bool ls_node_abilities_find_lacking(struct ls_provider *p, unsigned abilities,
     return false;
 }
 
-bool ls_node_abilities_find_able(struct ls_provider *p, enum ls_ability ability,
-                                 char name[LS_NAME_SIZE])
+/* Finds another voter that has exactly `wanted` among these bits. unknown: whether one counts that
+ * has complete data, and has not reported. */
+static bool find_voter(struct ls_provider *p, unsigned bits, unsigned wanted, bool unknown,
+                       char name[LS_NAME_SIZE])
 {
     struct ls_member_reports *reports = read_reports(p);
     const struct ls_config *c = &p->cluster.config;
@@ -120,11 +124,30 @@ bool ls_node_abilities_find_able(struct ls_provider *p, enum ls_ability ability,
         unsigned abilities;
 
         is_found = is_other_node(p, m) && !m->replica &&
-                   (read_abilities(reports, m, &abilities) ? (abilities & ability) != 0
-                                                           : ls_node_is_full(m->state));
+                   (read_abilities(reports, m, &abilities) ? (abilities & bits) == wanted
+                                                           : unknown && ls_node_is_full(m->state));
         ls_text_copy(name, LS_NAME_SIZE, m->name);
     }
     ls_mutex_unlock(&p->lock);
     free(reports);
     return is_found;
+}
+
+bool ls_node_abilities_find_able(struct ls_provider *p, enum ls_ability ability,
+                                 char name[LS_NAME_SIZE])
+{
+    return find_voter(p, ability, ability, true, name);
+}
+
+bool ls_node_abilities_find_unable(struct ls_provider *p, enum ls_ability ability,
+                                   char name[LS_NAME_SIZE])
+{
+    return find_voter(p, ability, 0, false, name);
+}
+
+bool ls_node_abilities_meet_consecutive_ids(struct ls_provider *p)
+{
+    char name[LS_NAME_SIZE];
+
+    return find_voter(p, LS_CAN_SHARE_IDS | LS_COUNTS_IN_STEPS, LS_CAN_SHARE_IDS, true, name);
 }

@@ -25,5 +25,10 @@ bool ls_node_abilities_find_lacking(struct ls_provider *p, unsigned abilities,
 /* Finds another member that takes writes and may have this ability. False: there is none. */
 bool ls_node_abilities_find_able(struct ls_provider *p, enum ls_ability ability,
                                  char name[LS_NAME_SIZE]);
+/* Finds one that has reported that it lacks the ability. */
+bool ls_node_abilities_find_unable(struct ls_provider *p, enum ls_ability ability,
+                                   char name[LS_NAME_SIZE]);
+/* Whether another voter may be generating consecutive ids now. */
+bool ls_node_abilities_meet_consecutive_ids(struct ls_provider *p);
 
 #endif

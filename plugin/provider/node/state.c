@@ -5,6 +5,7 @@
 #include "plugin/provider/node/ist.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/replica.h"
+#include "plugin/provider/transparent/id_steps.h"
 
 #include "wsrep/base/logger.h"
 
@@ -91,7 +92,7 @@ void ls_state_check_sync(struct ls_provider *p)
                p->gate.pause == LS_PAUSE_OFF && applied >= p->cluster.joined_seqno &&
                length <= p->settings.fc_limit && p->data.unconfirmed == 0 &&
                !is_outside_change(p) && !atomic_load(&p->data.ddl_interrupted) &&
-               !atomic_load(&p->state.inconsistent);
+               !atomic_load(&p->state.inconsistent) && !ls_transparent_steps_hold_sync();
     bool ist = ask && ls_ist_end(p);
     struct ls_gtid upto = {.uuid = p->cluster.group, .seqno = p->cluster.joined_seqno};
     if (ask) {

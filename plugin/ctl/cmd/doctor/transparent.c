@@ -1,5 +1,5 @@
-/* Suggests cluster.transparent where applications may rely on a single server, and warns where it
- * makes their inserts conflict. */
+/* Suggests cluster.transparent where applications may rely on a single server, and notes where it
+ * can make their inserts conflict. */
 #include "plugin/ctl/cmd/doctor/checks.h"
 
 #include "gcomm/core/config.h"
@@ -39,9 +39,9 @@ static void check_transparent(struct ls_doctor *d)
         return;
     }
     const double step = ls_doctor_number(n->variables, "auto_increment_increment", 1);
-    const char *fix =
-        "If an application expects a single server, run `lockstepctl set "
-        "cluster.transparent=yes`. Inserts into one table on several nodes at once then conflict.";
+    const char *fix = "If an application expects a single server, run `lockstepctl set "
+                      "cluster.transparent=yes`. Inserts of several rows can then conflict with "
+                      "those of other nodes.";
 
     if (step > 1 && ls_doctor_variable_is(n, "wsrep_auto_increment_control", "ON")) {
         ls_doctor_report(d, NULL, LS_DOCTOR_NOTE, fix,
@@ -90,12 +90,12 @@ static void check_inserts(struct ls_doctor *d)
     }
     if (count > 1) {
         ls_doctor_report(
-            d, NULL, LS_DOCTOR_WARNING,
+            d, NULL, LS_DOCTOR_NOTE,
             "Send all writes to the writer, through a load balancer that checks "
             "/writer. FLUSH STATUS on each node starts a new measurement.",
             "Clients have inserted rows with AUTO_INCREMENT on several nodes in the "
-            "last %d minutes: %s. With cluster.transparent the nodes generate the same "
-            "ids, so such transactions on one table often get error 1213.",
+            "last %d minutes: %s. A statement with several rows gets consecutive ids, so it "
+            "often causes error 1213 while another node inserts into its table.",
             RECENT_S / 60, names);
     }
 }

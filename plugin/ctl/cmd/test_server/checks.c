@@ -44,6 +44,8 @@ const struct ls_lab_check ls_lab_checks[] = {
      .ends_cluster = true, .run = ls_lab_check_ids},
     {"transparent-locks", "With cluster.transparent, GET_LOCK() holds across the nodes", "",
      .ends_cluster = true, .run = ls_lab_check_locks},
+    {"transparent-rows", "With cluster.transparent, FOR UPDATE excludes across the nodes", "",
+     .ends_cluster = true, .run = ls_lab_check_locking_reads},
     {"read-only", "A read-only node transfers leadership", "", .run = ls_lab_check_read_only},
     {"recovery", "A crashed node rejoins without an SST", "", .run = ls_lab_check_recovery},
     {"backup", "DDL waits for the backup of an SST", "", .needs_scripts = true,

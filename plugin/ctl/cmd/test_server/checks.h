@@ -60,6 +60,7 @@ void ls_lab_check_build_ahead(struct ls_lab *l);
 
 /* checks_locks.c */
 void ls_lab_check_locks(struct ls_lab *l);
+void ls_lab_check_locking_reads(struct ls_lab *l);
 
 /* checks_ids.c */
 void ls_lab_check_ids(struct ls_lab *l);

@@ -1,6 +1,7 @@
-/* The check of named locks under cluster.transparent. */
+/* The checks of named locks and locking reads under cluster.transparent. */
 #include "plugin/ctl/cmd/test_server/checks.h"
 
+#include <mysqld_error.h>
 #include <string.h>
 
 static void gives(struct ls_lab *l, struct ls_lab_session *s, const char *values,
@@ -28,4 +29,24 @@ void ls_lab_check_locks(struct ls_lab *l)
     gives(l, second, "GET_LOCK('a1', 0)", "0", "recursion is not counted");
     ls_lab_do(first, "DO RELEASE_ALL_LOCKS()");
     gives(l, second, "GET_LOCK('a1', 0)", "1", "a released lock stays held");
+}
+
+void ls_lab_check_locking_reads(struct ls_lab *l)
+{
+    struct ls_lab_session *first = ls_lab_open(l, 1), *other = ls_lab_open(l, 1);
+
+    ls_lab_do(first,
+              "CREATE TABLE rooms (id INT PRIMARY KEY)\nCREATE TABLE booked (who INT PRIMARY "
+              "KEY)\nINSERT INTO rooms VALUES (1), (2)");
+    ls_lab_make_transparent(l);
+    ls_lab_do(first, "BEGIN\nSELECT id FROM rooms WHERE id = 1 FOR UPDATE");
+    ls_lab_do(other, "BEGIN\nSELECT id FROM rooms WHERE id = 2 FOR UPDATE");
+    ls_lab_do(ls_lab_open(l, 2), "BEGIN\nSELECT id FROM rooms WHERE id = 1 FOR UPDATE\n"
+                                 "INSERT INTO booked VALUES (1)\nCOMMIT");
+    ls_lab_do(first, "INSERT INTO booked VALUES (2)");
+    ls_lab_begin(first, "COMMIT");
+    ls_lab_finish(first, ER_LOCK_DEADLOCK, "two nodes commit under the lock of one row");
+    ls_lab_do(other, "INSERT INTO booked VALUES (3)");
+    ls_lab_begin(other, "COMMIT");
+    ls_lab_finish(other, 0, "the locks of different rows conflict");
 }

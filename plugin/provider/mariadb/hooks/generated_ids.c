@@ -3,6 +3,7 @@
 #include "plugin/provider/mariadb/hooks/generated_ids.h"
 
 #include "plugin/provider/mariadb/hooks/handler_slots.h"
+#include "plugin/provider/mariadb/hooks/id_steps.h"
 #include "plugin/provider/mariadb/hooks/sequence_values.h"
 #include "plugin/provider/mariadb/server/abi/server.h"
 #include "plugin/provider/mariadb/server/abi/structs.h"
@@ -46,9 +47,11 @@ static _Thread_local struct attempt {
     uint64_t trx_id, id;
 } failed;
 
-static uint64_t table_of(const struct ls_piece name[2])
+/* Returns the class of a table's id, for id_rule.h. */
+static uint64_t class_of(const struct ls_piece name[2], uint64_t id)
 {
-    return ls_hash64_seeded(name[1].data, name[1].len, ls_hash64(name[0].data, name[0].len));
+    return ls_hash64_seeded(name[1].data, name[1].len, ls_hash64(name[0].data, name[0].len)) +
+           id % LS_ID_CLASSES;
 }
 
 /* Of the row that is being written; 0: none. */
@@ -57,16 +60,27 @@ static uint64_t generated_by(const void *top)
     return ((const struct ls_server_handler_fields *)((const char *)top + fields_at))->generated;
 }
 
-static bool has_id(const uint8_t *row, const struct ls_id_column *column, uint64_t id)
+/* Returns false unless the column is an integer. */
+static bool read_id(const uint8_t *row, const struct ls_id_column *column, uint64_t *id)
 {
     static const uint8_t sizes[] = {[LS_TYPE_TINY] = 1,
                                     [LS_TYPE_SHORT] = 2,
                                     [LS_TYPE_INT24] = 3,
                                     [LS_TYPE_LONG] = 4,
                                     [LS_TYPE_LONGLONG] = 8};
-    const uint8_t *at = row + column->offset;
     const size_t size = column->type < sizeof(sizes) ? sizes[column->type] : 0;
-    uint64_t value = 0;
+
+    *id = 0;
+    for (size_t i = size; i-- > 0;) {
+        *id = *id << 8 | row[column->offset + i];
+    }
+    return size > 0;
+}
+
+static bool has_id(const uint8_t *row, const struct ls_id_column *column, uint64_t id)
+{
+    const uint8_t *at = row + column->offset;
+    uint64_t value;
 
     if (column->type == LS_MYSQL_TYPE_FLOAT || column->type == LS_MYSQL_TYPE_DOUBLE) {
         const float narrow = (float)id;
@@ -77,10 +91,7 @@ static bool has_id(const uint8_t *row, const struct ls_id_column *column, uint64
         memcpy(bytes, width == sizeof(wide) ? (const void *)&wide : &narrow, width);
         return memcmp(at, bytes, width) == 0;
     }
-    for (size_t i = size; i-- > 0;) {
-        value = value << 8 | at[i];
-    }
-    return value == id;
+    return read_id(row, column, &value) && value == id;
 }
 
 /* Where the table cannot be told, any duplicate may be the id's. */
@@ -107,10 +118,25 @@ bool ls_generated_ids_may_repeat(const struct ls_piece name[2])
            !column.is_unique;
 }
 
-static bool may_repeat_ids(const void *handler, struct ls_piece name[2])
+/* An id that cannot be read may be of any class. */
+static void note_applied_row(const void *top, const uint8_t *row)
 {
-    return ls_open_table_name(handler, name) == LS_OPEN_TABLE_PERMANENT &&
-           ls_generated_ids_may_repeat(name);
+    struct ls_piece name[2];
+    struct ls_id_column column;
+    uint64_t id;
+
+    if (ls_open_table_name(top, name) != LS_OPEN_TABLE_PERMANENT ||
+        !ls_table_traits_get_id(name[0], name[1], 0, &column) || column.type == 0) {
+        return;
+    }
+    ls_id_steps_note_applied(name);
+    if (column.is_unique) {
+        return;
+    }
+    const unsigned classes = read_id(row, &column, &id) ? 1 : LS_ID_CLASSES;
+    for (unsigned i = 0; i < classes; i++) {
+        ls_id_tables_add(&applied_to, class_of(name, id + i));
+    }
 }
 
 static int add_key(void *connection, const struct ls_piece name[2], uint64_t id)
@@ -177,6 +203,9 @@ static int check_local(void *connection, void *top, const uint8_t *row, int erro
     case LS_ID_ADD_KEY:
         return add_key(connection, name, now.id);
     case LS_ID_ABORT:
+        if (ls_open_table_name(top, name) == LS_OPEN_TABLE_PERMANENT) {
+            ls_id_steps_note_collision(name);
+        }
         return lose(connection);
     case LS_ID_REMEMBER:
         failed = now;
@@ -194,7 +223,6 @@ static int check(void *handler, const uint8_t *row, int error, bool is_new)
         return error;
     }
     void *connection = ls_server_connection(), *top = ls_open_table_handler(handler);
-    struct ls_piece name[2];
 
     if (connection == NULL || top == NULL || !ls_symbols.replicates(connection)) {
         return error;
@@ -202,8 +230,8 @@ static int check(void *handler, const uint8_t *row, int error, bool is_new)
     if (ls_symbols.is_local(connection)) {
         return check_local(connection, top, row, error, is_new);
     }
-    if (is_new && ls_transparent_is_on() && may_repeat_ids(top, name)) {
-        ls_id_tables_add(&applied_to, table_of(name));
+    if (is_new && ls_transparent_is_on()) {
+        note_applied_row(top, row);
     }
     return error;
 }
@@ -259,11 +287,17 @@ bool ls_hook_generated_ids(void)
 {
     ls_slot_function **late = ls_handler_slot(ls_symbols.among_writes);
 
-    return ls_symbols_cover(LS_FOR_IDS) && late != NULL &&
-           is_inherited(late + LS_TO_FIRST_INHERITED) &&
-           is_inherited(late + LS_TO_SECOND_INHERITED) && find_fields(ls_handler_sample()) &&
-           LS_HANDLER_WRAP(late + LS_TO_WRITE, usual_write, write_row) &&
-           LS_HANDLER_WRAP(late + LS_TO_UPDATE, usual_update, update_row);
+    const bool is_hooked = ls_symbols_cover(LS_FOR_IDS) && late != NULL &&
+                           is_inherited(late + LS_TO_FIRST_INHERITED) &&
+                           is_inherited(late + LS_TO_SECOND_INHERITED) &&
+                           find_fields(ls_handler_sample()) &&
+                           LS_HANDLER_WRAP(late + LS_TO_WRITE, usual_write, write_row) &&
+                           LS_HANDLER_WRAP(late + LS_TO_UPDATE, usual_update, update_row);
+
+    if (is_hooked) {
+        ls_id_steps_hook();
+    }
+    return is_hooked;
 }
 
 bool ls_generated_ids_see_inserts(void)
@@ -276,7 +310,13 @@ bool ls_generated_ids_note_key(const struct ls_piece parts[3], struct ls_id_tabl
     const bool is_id = parts[2].len == KEY_SIZE && *(const uint8_t *)parts[2].data == KEY_PREFIX;
 
     if (is_id) {
-        ls_id_tables_add(tables, table_of(parts));
+        const uint8_t *bytes = parts[2].data;
+        uint64_t id = 0;
+
+        for (size_t i = KEY_SIZE; i-- > 1;) {
+            id = id << 8 | bytes[i];
+        }
+        ls_id_tables_add(tables, class_of(parts, id));
     }
     return is_id;
 }

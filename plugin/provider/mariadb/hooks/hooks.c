@@ -12,6 +12,7 @@
 #include "plugin/provider/mariadb/hooks/generated_ids.h"
 #include "plugin/provider/mariadb/hooks/local_writes.h"
 #include "plugin/provider/mariadb/hooks/lock_priority.h"
+#include "plugin/provider/mariadb/hooks/locking_reads.h"
 #include "plugin/provider/mariadb/hooks/named_locks.h"
 #include "plugin/provider/mariadb/hooks/read_lock.h"
 #include "plugin/provider/mariadb/hooks/redo_write.h"
@@ -182,9 +183,13 @@ static const struct hook hooks[] = {
      .install = ls_hook_generated_ids,
      .stage = LS_HOOKS_ENGINES_UP,
      .guarantees = LS_FOR_IDS,
-     .replaces = "`write_row` and `update_row` of InnoDB's `handler`",
-     .purpose = "Aborts a transaction whose generated id another node has used. Refuses inserts "
-                "that the server would not replicate",
+     .replaces =
+         "`write_row`, `update_row` and `get_auto_increment` of InnoDB's `handler`, and the "
+         "last of a partitioned table's",
+     .purpose =
+         "Aborts a transaction whose generated id another node has used, and takes single ids "
+         "in steps while other nodes insert. Refuses inserts that the server would not "
+         "replicate",
      .verified = "Three inherited functions stand at known distances from these slots, and a new "
                  "handler has the known values before the field of the id",
      .without = "Ids count in steps, and some inserts are refused",
@@ -223,6 +228,17 @@ static const struct hook hooks[] = {
                  "distances from these slots",
      .without = "Each row takes a scan from the table's start",
      .check = "row-search"},
+    {.name = "locking-reads",
+     .install = ls_hook_locking_reads,
+     .stage = LS_HOOKS_ENGINES_UP,
+     .guarantees = LS_FOR_ROW_LOCKS,
+     .replaces = "The ten functions of InnoDB's `handler` that return a row, and its `unlock_row`, "
+                 "`update_row`, `delete_row`, `external_lock` and `start_stmt`",
+     .purpose = "Notes the rows that a transaction reads `FOR UPDATE`, updates or deletes",
+     .verified = "The server has a row in `series.h`, and three inherited functions stand at known "
+                 "distances from these slots",
+     .without = "`FOR UPDATE` locks rows on its node only",
+     .check = "transparent-rows"},
     {.name = "innodb-prepare",
      .install = ls_hook_innodb_prepare,
      .stage = LS_HOOKS_ENGINES_UP,

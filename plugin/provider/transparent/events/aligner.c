@@ -12,6 +12,7 @@
 #include "plugin/provider/node/state.h"
 #include "plugin/provider/transparent/event_mutex.h"
 #include "plugin/provider/transparent/events/share.h"
+#include "plugin/provider/transparent/id_steps.h"
 
 #include "wsrep/base/alloc.h"
 #include "wsrep/base/logger.h"
@@ -227,6 +228,7 @@ static void *run(void *p)
             ls_mutex_unlock(&lock);
             is_engaged = ls_aligner_is_engaged();
             if (is_engaged) {
+                ls_transparent_steps_follow(p); /* it needs a thread that can run SQL too */
                 poll_once(p, &m);
             }
             ls_mutex_lock(&lock);

@@ -3,7 +3,6 @@
 
 #include "plugin/provider/mariadb/hooks/generated_ids.h"
 #include "plugin/provider/mariadb/hooks/sequence_values.h"
-#include "plugin/provider/mariadb/server/transparent/id_step.h"
 #include "plugin/provider/mariadb/server/transparent/transparent.h"
 #include "plugin/provider/node/abilities.h"
 #include "plugin/provider/node/node.h"
@@ -11,6 +10,7 @@
 #include "plugin/provider/recv/context.h"
 #include "plugin/provider/transparent/engine_choice.h"
 #include "plugin/provider/transparent/facts.h"
+#include "plugin/provider/transparent/id_steps.h"
 
 #include "sst/state/recovery_marks.h"
 #include "wsrep/base/logger.h"
@@ -26,7 +26,7 @@ void ls_transparent_take(const struct ls_config *c)
  * off. */
 static void changed(struct ls_provider *p, bool on)
 {
-    ls_id_step_follow(on && !ls_node_abilities_lack(LS_CAN_SHARE_IDS));
+    ls_transparent_steps_switch(p, on);
     ls_generated_ids_note_switch(on);
     ls_sequence_values_follow(on);
 }

@@ -33,6 +33,7 @@ struct ls_series {
      * symbols with the suffix _11 are then in use. */
     bool has_participants;
     struct ls_engine_slots slots;
+    size_t engine_to_position; /* the words from a handler's ht to its ref, which dup_ref follows */
     size_t create_table_engine_at; /* the name of its storage engine, in a Sql_cmd_create_table */
     struct ls_sequence_layout sequence;
     /* An applier reads the columns that an event lacks before it computes an indexed one. */
@@ -53,6 +54,7 @@ static const struct ls_series ls_series_table[] = {
                .commit_ordered = 9,
                .prepare_ordered = 12,
                .set_checkpoint = 35},
+     .engine_to_position = 1,
      .create_table_engine_at = 8,
      .sequence = {.increment = 32,
                   .cache = 40,
@@ -79,6 +81,7 @@ static const struct ls_series ls_series_table[] = {
                .commit_ordered = 16,
                .prepare_ordered = 17,
                .set_checkpoint = 53},
+     .engine_to_position = 2,
      .create_table_engine_at = 24,
      .sequence = {.increment = 80,
                   .cache = 88,

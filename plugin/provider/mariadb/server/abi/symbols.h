@@ -42,7 +42,8 @@ enum ls_guarantee {
     LS_FOR_BINLOG = 1ULL << 24,
     LS_FOR_REDO = 1ULL << 25,
     LS_FOR_LOCAL_WRITES = 1ULL << 33,
-    LS_FOR_IDS = 1ULL << 58, /* these five are the parts of cluster.transparent */
+    LS_FOR_ROW_LOCKS = 1ULL << 57, /* for cluster.transparent too, which can do without it */
+    LS_FOR_IDS = 1ULL << 58,       /* these five are the parts of cluster.transparent */
     LS_FOR_LOCKS = 1ULL << 59,
     LS_FOR_SEQUENCES = 1ULL << 60,
     LS_FOR_TABLES = 1ULL << 61,

@@ -9,6 +9,7 @@
 
 #include "wsrep/base/logger.h"
 
+#include <stdatomic.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -16,6 +17,7 @@
 
 static const void *increment, *offset, *insert_id;
 static bool has_turned_off;
+static atomic_bool is_one;
 
 static const void *find_variable(const char *name)
 {
@@ -79,6 +81,7 @@ void ls_id_step_follow(bool is_transparent)
     unsigned error = 0;
 
     if (increment == NULL || offset == NULL || !ls_symbols_cover(LS_FOR_IDS)) {
+        atomic_store(&is_one, is_transparent);
         return;
     }
     if (is_transparent) {
@@ -92,6 +95,12 @@ void ls_id_step_follow(bool is_transparent)
                 "this node may keep the former one. Restart it",
                 error);
     }
+    atomic_store(&is_one, is_transparent);
+}
+
+bool ls_id_step_is_one(void)
+{
+    return atomic_load(&is_one);
 }
 
 bool ls_id_step_is_forced(void)

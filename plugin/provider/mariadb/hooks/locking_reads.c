@@ -1,0 +1,431 @@
+/* Wraps the functions of InnoDB's handler that return or change a row.
+ *
+ * InnoDB locks the rows that it reads exclusively if the statement has locked their table for
+ * writing. An UPDATE or DELETE does that too, so a statement that writes rows counts as a locking
+ * read only if its text has FOR UPDATE.
+ *
+ * The server calls unlock_row for a row that fails its condition. Such a row is left out, although
+ * InnoDB may keep its lock: two workers of a queue pass over the same finished jobs.
+ *
+ * A row's name is its primary key as position() copies it, which is the same on all nodes. */
+#include "plugin/provider/mariadb/hooks/locking_reads.h"
+
+#include "plugin/provider/mariadb/hooks/handler_slots.h"
+#include "plugin/provider/mariadb/server/abi/series.h"
+#include "plugin/provider/mariadb/server/abi/server.h"
+#include "plugin/provider/mariadb/server/abi/symbols.h"
+#include "plugin/provider/mariadb/server/schema/open_table.h"
+#include "plugin/provider/mariadb/server/schema/table_traits.h"
+#include "plugin/provider/mariadb/server/session/session.h"
+#include "plugin/provider/mariadb/server/session/statement_session.h"
+#include "plugin/provider/mariadb/server/transparent/row_claims.h"
+#include "plugin/provider/mariadb/server/transparent/transparent.h"
+#include "plugin/server/constants.h"
+#include "plugin/sql/lexer.h"
+
+#include <string.h>
+
+#define TABLES_MAX 64 /* a join has at most 61 */
+#define POSITION_MAX 4096
+#define NO_TRANSACTION UINT64_MAX
+
+typedef int next_fn(void *handler, uint8_t *row);
+
+static struct {
+    int (*find)(void *handler, uint8_t *row, const void *key, unsigned long parts, int how);
+    int (*find_last)(void *handler, uint8_t *row, const void *key, unsigned long parts);
+    int (*next_same)(void *handler, uint8_t *row, const void *key, unsigned size);
+    int (*at_position)(void *handler, uint8_t *row, void *position);
+    next_fn *next, *previous, *first, *last, *next_of_text, *next_of_scan;
+    int (*update)(void *handler, const uint8_t *before, const uint8_t *after);
+    int (*remove)(void *handler, const uint8_t *row);
+    void (*position)(void *handler, const uint8_t *row);
+    void (*unlock_row)(void *handler);
+    int (*lock)(void *handler, void *connection, int type);
+    int (*begin_statement)(void *handler, void *connection, int type);
+} usual;
+
+static size_t position_word; /* of handler::ref, which dup_ref follows */
+
+/* A table that this thread's statement has locked for writing. */
+struct table {
+    const void *top; /* its handler; those of its partitions and their clones share the entry */
+    uint64_t trx_id;
+    unsigned locks; /* by external_lock; 0 under LOCK TABLES */
+    enum { UNKNOWN, LOCKING, PLAIN } reads;
+    enum { UNDESCRIBED, CLAIMED, EXEMPT } kind;
+    bool is_pending; /* `row` was read, and the server may still reject it */
+    struct ls_row_lock row;
+};
+
+static _Thread_local struct {
+    unsigned count;
+    bool is_reading; /* InnoDB calls some of these functions from others */
+    struct table tables[TABLES_MAX];
+} own;
+
+/* ---- the statement's tables ---- */
+
+static uint64_t present_transaction(void)
+{
+    void *connection = ls_transparent_is_on() ? ls_server_connection() : NULL;
+
+    return connection != NULL && ls_symbols.replicates(connection) &&
+                   ls_symbols.is_local(connection)
+               ? ls_symbols.transaction_id(connection)
+               : NO_TRANSACTION;
+}
+
+static struct table *find_table(const void *handler)
+{
+    const void *top = own.count > 0 ? ls_open_table_handler(handler) : NULL;
+
+    for (unsigned i = 0; top != NULL && i < own.count; i++) {
+        if (own.tables[i].top == top) {
+            return &own.tables[i];
+        }
+    }
+    return NULL;
+}
+
+static void flush(struct table *t)
+{
+    if (t->is_pending && t->trx_id == present_transaction()) {
+        ls_row_claims_add(t->trx_id, &t->row);
+    }
+    t->is_pending = false;
+}
+
+static void remove_table(struct table *t)
+{
+    *t = own.tables[--own.count];
+}
+
+/* LOCK TABLES outlasts a transaction, and in a thread pool it ends on any thread. */
+static void forget_others(uint64_t trx_id)
+{
+    for (unsigned i = own.count; i-- > 0;) {
+        if (own.tables[i].trx_id != trx_id) {
+            remove_table(&own.tables[i]);
+        }
+    }
+}
+
+/* Returns whether the table's rows are claimed. A sequence has rules of its own. A table whose
+ * definition cannot be read counts as having no primary key. */
+static bool describe(struct table *t)
+{
+    struct ls_piece *name = t->row.table;
+    struct ls_table_traits traits = {0};
+    struct ls_key_shape shape;
+
+    if (t->kind != UNDESCRIBED) {
+        return t->kind == CLAIMED;
+    }
+    t->kind = EXEMPT;
+    if (ls_open_table_name(t->top, name) != LS_OPEN_TABLE_PERMANENT ||
+        (ls_table_traits_get_index(name[0], name[1], 0, &traits, &shape) &&
+         ls_table_has(&traits, LS_TRAIT_SEQUENCE))) {
+        return false;
+    }
+    t->row.table_hash =
+        ls_hash64_seeded(name[1].data, name[1].len, ls_hash64(name[0].data, name[0].len));
+    t->row.has_row_hash = ls_table_has(&traits, LS_TRAIT_PRIMARY_KEY);
+    t->kind = CLAIMED;
+    return true;
+}
+
+static bool reads_for_update(void)
+{
+    if (ls_statement_session_follows_primary()) {
+        return false;
+    }
+    if (ls_session_command() != LS_COMMAND_ROWS) {
+        return true;
+    }
+    const struct ls_sql_text text = ls_statement_session_text();
+    struct ls_lexer s = ls_lexer_begin(&text);
+
+    return ls_lexer_seek(&s, "FOR UPDATE");
+}
+
+/* Without space for the table, a locking read claims all of its rows. */
+static void add_table(const void *handler, uint64_t trx_id, unsigned locks)
+{
+    struct table t = {.top = ls_open_table_handler(handler), .trx_id = trx_id, .locks = locks};
+
+    if (t.top != NULL && own.count < TABLES_MAX) {
+        own.tables[own.count++] = t;
+    } else if (t.top != NULL && locks == 0 && reads_for_update() && describe(&t)) {
+        t.row.is_read = true;
+        t.row.has_row_hash = false;
+        t.row.moment = ls_row_claims_moment();
+        ls_row_claims_add(trx_id, &t.row);
+    }
+}
+
+static int lock(void *handler, void *connection, int type)
+{
+    if (type == LS_F_UNLCK) {
+        struct table *t = find_table(handler);
+
+        if (t != NULL && t->locks <= 1) {
+            flush(t);
+            remove_table(t);
+        } else if (t != NULL) {
+            t->locks--;
+        }
+    } else if (type == LS_F_WRLCK || own.count > 0) {
+        const uint64_t trx_id = present_transaction();
+
+        forget_others(trx_id);
+        struct table *t = find_table(handler);
+        if (t != NULL) {
+            t->locks += t->locks > 0 ? 1 : 2; /* under LOCK TABLES, this is a clone */
+        } else if (type == LS_F_WRLCK && trx_id != NO_TRANSACTION) {
+            add_table(handler, trx_id, 1);
+        }
+    }
+    return usual.lock(handler, connection, type);
+}
+
+/* A statement of a trigger or function, or under LOCK TABLES, uses a table that is locked already.
+ */
+static int begin_statement(void *handler, void *connection, int type)
+{
+    const uint64_t trx_id = present_transaction();
+    const bool writes = type >= LS_TL_WRITE_ALLOW_WRITE;
+
+    forget_others(trx_id);
+    struct table *t = find_table(handler);
+    if (t != NULL) {
+        flush(t);
+        t->reads = writes ? UNKNOWN : PLAIN;
+    } else if (writes && trx_id != NO_TRANSACTION) {
+        add_table(handler, trx_id, 0);
+    }
+    return usual.begin_statement(handler, connection, type);
+}
+
+/* ---- rows ---- */
+
+/* position() writes to the handler's own buffer, which the server may still need. That buffer ends
+ * where the next one begins. */
+static bool hash_row(void *handler, const uint8_t *row, struct ls_row_lock *out)
+{
+    uint8_t **buffers = (uint8_t **)handler + position_word, *theirs = buffers[0];
+    const uintptr_t size = (uintptr_t)buffers[1] - (uintptr_t)theirs;
+    uint8_t position[POSITION_MAX];
+
+    if (theirs == NULL || size == 0 || size > sizeof(position)) {
+        return false;
+    }
+    memset(position, 0, size);
+    buffers[0] = position;
+    usual.position(handler, row);
+    buffers[0] = theirs;
+    out->row_hash = ls_hash64_seeded(position, size, out->table_hash);
+    return true;
+}
+
+/* Returns the table's entry if this read locks its row. */
+static struct table *begin_read(void *handler)
+{
+    struct table *t = own.count > 0 && !own.is_reading ? find_table(handler) : NULL;
+
+    if (t != NULL && t->reads == UNKNOWN) {
+        t->reads = reads_for_update() && describe(t) ? LOCKING : PLAIN;
+    }
+    if (t == NULL || t->reads != LOCKING) {
+        return NULL;
+    }
+    flush(t);
+    own.is_reading = true;
+    return t;
+}
+
+/* The entry is looked up again, because a condition that InnoDB evaluates may have locked tables.
+ */
+static int end_read(const struct table *begun, void *handler, const uint8_t *row, int error)
+{
+    if (begun == NULL) {
+        return error;
+    }
+    struct table *t = find_table(handler);
+
+    own.is_reading = false;
+    if (error == 0 && t != NULL && describe(t)) {
+        t->row.is_read = true;
+        t->row.moment = ls_row_claims_moment();
+        t->row.has_row_hash = t->row.has_row_hash && hash_row(handler, row, &t->row);
+        t->is_pending = true;
+    }
+    return error;
+}
+
+static void unlock_row(void *handler)
+{
+    struct table *t = find_table(handler);
+
+    if (t != NULL) {
+        t->is_pending = false;
+    }
+    usual.unlock_row(handler);
+}
+
+static int note_write(void *handler, const uint8_t *row, int error)
+{
+    const uint64_t trx_id = error == 0 ? present_transaction() : NO_TRANSACTION;
+
+    if (trx_id == NO_TRANSACTION) {
+        return error;
+    }
+    struct table unlisted = {.top = ls_open_table_handler(handler)}, *t = find_table(handler);
+
+    t = t != NULL && t->trx_id == trx_id ? t : &unlisted;
+    if (t->top != NULL && describe(t)) {
+        struct ls_row_lock written = t->row;
+
+        written.is_read = false;
+        written.moment = ls_row_claims_moment();
+        written.has_row_hash = written.has_row_hash && hash_row(handler, row, &written);
+        ls_row_claims_add(trx_id, &written);
+    }
+    return error;
+}
+
+static int update(void *handler, const uint8_t *before, const uint8_t *after)
+{
+    return note_write(handler, before, usual.update(handler, before, after));
+}
+
+static int remove_row(void *handler, const uint8_t *row)
+{
+    return note_write(handler, row, usual.remove(handler, row));
+}
+
+static int find(void *handler, uint8_t *row, const void *key, unsigned long parts, int how)
+{
+    const struct table *t = begin_read(handler);
+
+    return end_read(t, handler, row, usual.find(handler, row, key, parts, how));
+}
+
+static int find_last(void *handler, uint8_t *row, const void *key, unsigned long parts)
+{
+    const struct table *t = begin_read(handler);
+
+    return end_read(t, handler, row, usual.find_last(handler, row, key, parts));
+}
+
+static int next_same(void *handler, uint8_t *row, const void *key, unsigned size)
+{
+    const struct table *t = begin_read(handler);
+
+    return end_read(t, handler, row, usual.next_same(handler, row, key, size));
+}
+
+static int at_position(void *handler, uint8_t *row, void *position)
+{
+    const struct table *t = begin_read(handler);
+
+    return end_read(t, handler, row, usual.at_position(handler, row, position));
+}
+
+static int step(next_fn *usual_step, void *handler, uint8_t *row)
+{
+    const struct table *t = begin_read(handler);
+
+    return end_read(t, handler, row, usual_step(handler, row));
+}
+
+static int next(void *handler, uint8_t *row)
+{
+    return step(usual.next, handler, row);
+}
+
+static int previous(void *handler, uint8_t *row)
+{
+    return step(usual.previous, handler, row);
+}
+
+static int first(void *handler, uint8_t *row)
+{
+    return step(usual.first, handler, row);
+}
+
+static int last(void *handler, uint8_t *row)
+{
+    return step(usual.last, handler, row);
+}
+
+static int next_of_text(void *handler, uint8_t *row)
+{
+    return step(usual.next_of_text, handler, row);
+}
+
+static int next_of_scan(void *handler, uint8_t *row)
+{
+    return step(usual.next_of_scan, handler, row);
+}
+
+void ls_locking_reads_flush(void)
+{
+    for (unsigned i = 0; i < own.count; i++) {
+        flush(&own.tables[i]);
+    }
+}
+
+/* ---- installation ---- */
+
+/* The buffers follow the handler's storage engine, at a distance that the series gives. */
+static bool find_position_word(void)
+{
+    const void *const *sample = (const void *const *)ls_handler_sample();
+    const void *engine = ls_symbols.find_engine(NULL, LS_DB_TYPE_INNODB);
+
+    for (size_t i = 0; i < LS_HANDLER_FIELDS_WITHIN / sizeof(*sample); i++) {
+        if (sample[i] == engine) {
+            position_word = i + ls_series()->engine_to_position;
+            return sample[position_word] == NULL && sample[position_word + 1] == NULL;
+        }
+    }
+    return false;
+}
+
+static bool wrap_reads(ls_slot_function **scans)
+{
+    return LS_HANDLER_WRAP(scans + LS_TO_INDEX_FIND, usual.find, find) &&
+           LS_HANDLER_WRAP(scans + LS_TO_INDEX_NEXT, usual.next, next) &&
+           LS_HANDLER_WRAP(scans + LS_TO_PREVIOUS, usual.previous, previous) &&
+           LS_HANDLER_WRAP(scans + LS_TO_INDEX_FIRST, usual.first, first) &&
+           LS_HANDLER_WRAP(scans + LS_TO_INDEX_LAST, usual.last, last) &&
+           LS_HANDLER_WRAP(scans + LS_TO_NEXT_SAME, usual.next_same, next_same) &&
+           LS_HANDLER_WRAP(scans + LS_TO_INDEX_FIND_LAST, usual.find_last, find_last) &&
+           LS_HANDLER_WRAP(scans + LS_TO_TEXT_READ, usual.next_of_text, next_of_text) &&
+           LS_HANDLER_WRAP(scans + LS_TO_NEXT, usual.next_of_scan, next_of_scan) &&
+           LS_HANDLER_WRAP(scans + LS_TO_AT_POSITION, usual.at_position, at_position) &&
+           LS_HANDLER_WRAP(scans + LS_TO_UNLOCK_ROW, usual.unlock_row, unlock_row);
+}
+
+/* No exported function stands beside some of the slots, so only the series says where they are. */
+bool ls_hook_locking_reads(void)
+{
+    if (!ls_symbols_cover(LS_FOR_ROW_LOCKS | LS_FOR_IDS) || ls_series() == NULL ||
+        !ls_statement_session_init()) {
+        return false;
+    }
+    ls_slot_function **scans = ls_handler_slot(ls_symbols.after_scans);
+    ls_slot_function **writes = ls_handler_slot(ls_symbols.among_writes);
+
+    if (scans == NULL || writes == NULL || scans[LS_TO_RANGE] != ls_symbols.read_range ||
+        !find_position_word()) {
+        return false;
+    }
+    usual.position = (__typeof__(usual.position))scans[LS_TO_POSITION];
+    /* The slots that list a table come last. */
+    return wrap_reads(scans) && LS_HANDLER_WRAP(writes + LS_TO_UPDATE, usual.update, update) &&
+           LS_HANDLER_WRAP(writes + LS_TO_DELETE, usual.remove, remove_row) &&
+           LS_HANDLER_WRAP(writes + LS_TO_LOCK, usual.lock, lock) &&
+           LS_HANDLER_WRAP(scans + LS_TO_STATEMENT, usual.begin_statement, begin_statement);
+}
