@@ -1,5 +1,5 @@
-# With cluster.transparent=yes, the histories of named locks, sequences and events under faults are those of a single server. With the
-# switch off, the same checker fails each of the three.
+# With cluster.transparent=yes, the histories of named locks, sequences, locking reads and events under faults are those of a single
+# server. With the switch off, the same checker fails each of them.
 # shellcheck shell=bash source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
 history=$LS_ROOT/test/history/transparent
@@ -10,6 +10,6 @@ expect "nothing is found with the switch on" "$history/run" --provider "$PROVIDE
 "$history/run" --provider "$PROVIDER" --off --minutes 0.3 --seed 1 --patience 10 --faults switchover >"$LS_WORK/off"
 expect_same "with the switch off the run fails" 1 $?
 is_found() { awk -F ': ' -v name="  $1" '$1 == name && $2 > 0 { found = 1 } END { exit !found }' "$LS_WORK/off"; }
-for finding in "two holders" "missed commit" repeated "not on the writer"; do
+for finding in "two holders" "missed commit" repeated "double booking" "not on the writer"; do
     expect "  for: $finding" is_found "$finding"
 done

@@ -8,6 +8,7 @@ from record import Draw, Run, Schedule, Sequence, Tenure
 NAMES = {
     "locks": ["two holders", "missed commit", "never freed", "wrong answer", "lost", "G1a"],
     "sequences": ["repeated", "off step", "refused", "no values", "row lost", "row kept"],
+    "rows": ["double booking", "booking lost", "booking kept", "no bookings"],
     "events": ["ran twice", "early", "stopped", "not on the writer"],
 }
 

@@ -1,10 +1,11 @@
-"""Prepares, watches and judges each of the three subjects: named locks, sequences and events."""
+"""Prepares, watches and judges each subject: named locks, sequences, locking reads and events."""
 
 import contextlib
 import random
 import time
 
 import anomalies
+import bookings
 from checker import OK, Findings
 from clients import BRIEF_LOCKS, LONG_LOCK, SEQUENCES, Drawer, Holder
 from faults import NODES
@@ -119,6 +120,28 @@ class Sequences(Subject):
         return f"{len(draws)} values of {len(self.sequences)} sequences, {rolled_back} rolled back, {len(stored)} rows"
 
 
+class Rows(Subject):
+    tables = ["h.rooms", "h.bookings"]
+
+    def prepare(self, shared: Shared) -> None:
+        self.query("CREATE TABLE h.rooms (id INT PRIMARY KEY, visits INT)",
+                   "CREATE TABLE h.bookings (id INT PRIMARY KEY, room INT, turn INT, KEY (room))",
+                   "INSERT INTO h.rooms VALUES " + ", ".join(f"({room}, 0)" for room in bookings.ROOMS))
+        self.clients = [bookings.Booker(shared, node, self.sockets[node], [], f"{self.seed} booker {node} {i}")
+                        for node in NODES for i in range(2)]
+
+    def stuck(self, since: float) -> list[tuple[str, str]]:
+        active = {client.node for client in self.clients for booking in client.bookings[-100:]
+                  if booking.status == OK and booking.sent > since}
+        return [("no bookings", f"on node{node}") for node in NODES if node not in active]
+
+    def judge(self) -> str:
+        tried = [booking for client in self.clients for booking in client.bookings]
+        stored = {int(key): (int(room), int(turn)) for key, room, turn in self.query("SELECT * FROM h.bookings")}
+        bookings.check(tried, stored, self.found)
+        return f"{len(stored)} bookings of {len(tried)} attempts"
+
+
 class Events(Subject):
     tables = ["h.runs"]
 
@@ -162,4 +185,4 @@ class Events(Subject):
                 f"{len(self.schedules) - len(PERIODS)} single ones, on {len({run.node for run in runs})} nodes")
 
 
-SUBJECTS = {"locks": Locks, "sequences": Sequences, "events": Events}
+SUBJECTS = {"locks": Locks, "sequences": Sequences, "rows": Rows, "events": Events}
