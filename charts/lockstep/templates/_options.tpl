@@ -46,8 +46,11 @@ socket.ssl_key=/run/tls/tls.key;socket.ssl_cert=/run/tls/tls.crt;socket.ssl_ca=/
 {{- $types = .Files.Get "files/server-types.yaml" | fromYaml }}
 {{- $settings := dict }}
 {{- include "lockstep.flatten" (list $settings "" .Values.settings) -}}
+[sst]
+sockopt = bind=localhost
 [mysqld]
 wsrep_provider_options = {{ join ";" $options | quote }}
+wsrep_sst_receive_address = 127.0.0.1
 ssl_key = /run/tls/tls.key
 ssl_cert = /run/tls/tls.crt
 ssl_ca = /run/tls/ca.crt
