@@ -73,8 +73,8 @@ for command in status doctor conflicts verify 'scrub --once'; do
     on 1 lockstepctl $command >"$LS_WORK/${command%% *}.out" 2>&1 </dev/null
 done
 expect "root sees the names, and has reached the other node" grep -q "$TABLE" "$LS_WORK/conflicts.out" "$LS_WORK/verify.out"
-must on 1 install -d -o mysql /var/tmp/archive
-expect "a backup without a key is refused" eval "! on 1 lockstepctl backup file:///var/tmp/archive >/dev/null 2>&1 </dev/null"
+must on 1 install -d -o mysql /var/tmp/archive /var/tmp/bucket
+expect "a backup without a key is refused" eval "! on 1 lockstepctl backup file:///var/tmp/bucket >/dev/null 2>&1 </dev/null"
 must runs 0 1 backup /var/tmp/archive
 must query 2 "UPDATE shop.$TABLE SET v = '$ROW, archived' WHERE k = '$KEY-2'; ALTER USER owner IDENTIFIED BY '$PASSWORD'"
 expect "the log is archived" runs 0 1 archive --once /var/tmp/archive
@@ -104,6 +104,11 @@ for statement in 'SHOW GLOBAL STATUS' 'SHOW GLOBAL VARIABLES' 'SELECT * FROM inf
     'SELECT * FROM lockstep.conflicts' 'SELECT * FROM lockstep.events'; do
     expect_silent "learns nothing from $statement" found "$MARKERS|shop" as_tenant "$statement"
 done
+must gcc -shared -fPIC -o "$LS_WORK/db1/home/kill_at.so" "$LS_ROOT/test/cluster/kill_at.c"
+must query 1 "CREATE TABLE shop.${TABLE}_2 (id INT PRIMARY KEY, n INT)"
+must killed_at 1 'query .*ddl.change.*start,' alter "shop.${TABLE}_2" "ADD INDEX (n)" --method online --yes
+expect_silent "nor from an open schema change" found "$MARKERS|shop" as_tenant "SHOW STATUS LIKE 'wsrep_schema_change'"
+must wait_until 120 eval "[ -z \"\$(status_of 1 wsrep_schema_change)\" ]"
 must query 1 "GRANT PROCESS ON *.* TO other@localhost"
 expect_same "  until it has PROCESS" "$TABLE" "$(found $TABLE as_tenant 'SELECT * FROM lockstep.conflicts')"
 

@@ -4,7 +4,6 @@
 . "$(dirname "$0")/lib.sh"
 NODE_CNF+=$'\nplugin-maturity=unknown'
 test_begin
-profile_has binlog && test_skip "without patches, the origin's binary log has the passwords, as a single server's does"
 must with_plugin
 must cluster_prepare 2
 must cp /usr/lib/mysql/plugin/{auth_ed25519,simple_password_check,password_reuse_check}.so "$LS_WORK/plugins/"
@@ -24,7 +23,8 @@ accounts() {
         WHERE User LIKE 'u%' ORDER BY 1"
 }
 are_equal() { settle && [ -n "$(accounts 1)" ] && [ "$(accounts 1)" = "$(accounts 2)" ]; }
-files_with() { grep -rlsa -- "$1" "$(node_dir 1)" "$(node_dir 2)" || true; }
+# The origin's binary log may have them, as a single server's does.
+files_with() { grep -rlsa -- "$1" "$(node_dir 1)" "$(node_dir 2)" | grep -v "^$(node_dir 1)/data/.*bin\.0" || true; }
 
 say "  statements that succeed"
 gives u1 Marker-1 "CREATE USER u1@localhost IDENTIFIED BY 'Marker-1'"
