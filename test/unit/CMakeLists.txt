@@ -110,6 +110,7 @@ ls_test(test_queue SOURCES provider/test_queue.c LINK ls_provider PkgConfig::CMO
 ls_test(test_overflow SOURCES provider/test_overflow.c LINK log_fixture ls_provider PkgConfig::CMOCKA -Wl,--wrap=ls_file_write_at -Wl,--wrap=ls_file_read_at)
 ls_test(test_cert_order SOURCES certification/test_cert_order.c LINK ls_order PkgConfig::CMOCKA)
 ls_test(test_cert_ids SOURCES certification/test_cert_ids.c LINK ls_order PkgConfig::CMOCKA)
+ls_test(test_cert_row_locks SOURCES certification/test_cert_row_locks.c LINK ls_order PkgConfig::CMOCKA)
 ls_test(test_cert_repeat SOURCES certification/test_cert_repeat.c LINK ls_order PkgConfig::CMOCKA)
 ls_test(test_cert_fills SOURCES certification/test_cert_fills.c LINK ls_order PkgConfig::CMOCKA)
 ls_test(test_cert_links SOURCES certification/test_cert_links.c LINK ls_keys PkgConfig::CMOCKA)
