@@ -74,7 +74,8 @@ def imports(s: Script) -> Iterator[Step]:
     """A dump that is loaded with --force. InnoDB fills its empty tables without an undo record for each row."""
     tables = [s.table(s.rng.choice([0, 0, 0, 3])) for _ in range(2)]
     unique, foreign = s.rng.choice([(0, 0), (0, 0), (0, 0), (0, 1), (1, 0)])
-    yield s.sql(f"SET unique_checks = {unique}, foreign_key_checks = {foreign}, autocommit = 0")
+    autocommit = int(s.case.seed) % 4 // 3
+    yield s.sql(f"SET unique_checks = {unique}, foreign_key_checks = {foreign}, autocommit = {autocommit}")
     for _ in range(s.rng.randint(3, 7)):
         table, n = s.rng.choice(tables), next(s.numbers)
         failing = [f"INSERT INTO {table} (n) VALUES ({n}), ({n})", f"INSERT INTO {table} (n) VALUES ({n}), (NULL)",

@@ -37,6 +37,19 @@ static int set_savepoint(uintptr_t a, uintptr_t b, uintptr_t c)
     return innodb_savepoint(a, b, c);
 }
 
+/* InnoDB may insert an empty table's rows only at the statement's end. If that fails, it rolls the
+ * whole transaction back, and the server keeps all row events. */
+static int abort_after_failure(int error)
+{
+    void *connection = error != 0 ? ls_server_connection() : NULL;
+
+    if (connection != NULL && ls_symbols.is_local(connection) && ls_symbols.replicates != NULL &&
+        ls_symbols.replicates(connection)) {
+        ls_symbols.abort_self(connection);
+    }
+    return error;
+}
+
 static int commit(uintptr_t a, uintptr_t b, uintptr_t c)
 {
     if (connection_with_savepoint != NULL && connection_with_savepoint == ls_server_connection()) {
@@ -45,7 +58,7 @@ static int commit(uintptr_t a, uintptr_t b, uintptr_t c)
     ls_table_locks_note_write();
     ls_client_reads_note();
     ls_unsynced_commit_before(a, b, c);
-    return innodb_commit(a, b, c);
+    return abort_after_failure(innodb_commit(a, b, c));
 }
 
 static int prepare(uintptr_t a, uintptr_t b, uintptr_t c)
