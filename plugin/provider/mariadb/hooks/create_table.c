@@ -2,6 +2,7 @@
  * the same function in another table. */
 #include "plugin/provider/mariadb/hooks/create_table.h"
 
+#include "plugin/provider/mariadb/hooks/failed_creation.h"
 #include "plugin/provider/mariadb/hooks/slots.h"
 #include "plugin/provider/mariadb/server/abi/series.h"
 #include "plugin/provider/mariadb/server/abi/server.h"
@@ -29,7 +30,9 @@ static bool execute_create(void *statement, void *thd)
     if (fn == NULL || ls_symbols.begin_statement == NULL) { /* layouts.h may take that out */
         return !ls_create_table_proceed(statement);
     }
+    ls_failed_creation_begin();
     const bool ok = fn(statement);
+    ls_failed_creation_end();
     if (!ok && ls_session_error() == 0 && ls_server_is_killed()) {
         ls_symbols.report_error(LS_ER_QUERY_INTERRUPTED, "Query execution was interrupted", 0);
     }

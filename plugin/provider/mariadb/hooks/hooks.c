@@ -174,7 +174,8 @@ static const struct hook hooks[] = {
      .replaces = "`inplace_alter_table`, `extra`, `write_row`, `update_row` and `delete_row` of "
                  "InnoDB's `handler`",
      .purpose = "Lets an `ALTER TABLE` leave the order for its long work, and holds it before its "
-                "last step. Refuses or corrects calls that the server would not replicate",
+                "last step. Refuses or corrects calls that the server would not replicate. Gives a "
+                "later statement of a query its own time",
      .verified = "Four inherited functions stand at known distances from these slots, and the "
                  "statement's lock must fit at each call",
      .without = "A long `ALTER TABLE` stops all writes",
@@ -223,10 +224,12 @@ static const struct hook hooks[] = {
      .guarantees = LS_FOR_SEARCH,
      .replaces = "`rnd_init`, `rnd_next`, `index_init` and `external_lock` of InnoDB's `handler`, "
                  "and the first two of a partitioned table's",
-     .purpose = "Lets an applier search a table without a key from its last hit on",
+     .purpose = "Lets an applier search a table without a key from its last hit on. Keeps writers "
+                "out of a partitioned table that is copied",
      .verified = "The server has a row in `series.h`, and four inherited functions stand at known "
                  "distances from these slots",
-     .without = "Each row takes a scan from the table's start",
+     .without = "Each row takes a scan from the table's start, and on MariaDB 11 such a copy keeps "
+                "writes that are rolled back",
      .check = "row-search"},
     {.name = "locking-reads",
      .install = ls_hook_locking_reads,

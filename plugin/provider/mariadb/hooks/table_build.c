@@ -4,7 +4,9 @@
  * outsiders.h. */
 #include "plugin/provider/mariadb/hooks/table_build.h"
 
+#include "plugin/provider/mariadb/hooks/failed_creation.h"
 #include "plugin/provider/mariadb/hooks/handler_slots.h"
+#include "plugin/provider/mariadb/hooks/own_time.h"
 #include "plugin/provider/mariadb/hooks/sequence_locks.h"
 #include "plugin/provider/mariadb/server/abi/series.h"
 #include "plugin/provider/mariadb/server/abi/server.h"
@@ -138,6 +140,11 @@ static int extra(void *handler, int what)
     if (what == LS_HA_EXTRA_ADD_CHILDREN_LIST) {
         ls_sequence_locks_open(handler);
     }
+    if (what == LS_HA_EXTRA_ADD_CHILDREN_LIST) {
+        ls_own_time_note_open();
+    } else if (what == LS_HA_EXTRA_NO_IGNORE_DUP_KEY) {
+        ls_failed_creation_note_last_row(handler);
+    }
     if (own.phase == UNWATCHED) {
         return usual.extra(handler, what);
     }
@@ -160,6 +167,7 @@ static int extra(void *handler, int what)
 
 static bool may_change_row(const void *handler)
 {
+    ls_failed_creation_note_row();
     if (own.phase == UNWATCHED || handler != own.copy) {
         return true;
     }

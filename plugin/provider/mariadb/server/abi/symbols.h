@@ -277,6 +277,11 @@ typedef void ls_server_error_handler(unsigned code, const char *text, unsigned l
        void *thd, void *parsed)                                                                    \
     /* a connection outside replication cannot write */                                            \
     FN(LS_FOR_BUILD, client_state, "wsrep_thd_client_state_str", const char *, const void *thd)    \
+    /* each statement of a query has its own time */                                               \
+    FN(LS_FOR_ANSWERS, set_time, "_ZN17Sys_var_timestamp14session_updateEP3THDP7set_var", bool,    \
+       const void *variable, void *thd, const void *assignment)                                    \
+    FN(LS_FOR_ANSWERS, follows_clock, "_ZN17Sys_var_timestamp18session_is_defaultEP3THD", bool,    \
+       const void *variable, void *thd)                                                            \
     /* KILL and shutdown */                                                                        \
     FN(LS_FOR_KILL, kill_level, "thd_kill_level", int, const void *thd)                            \
     /* deadlocks between LOCK TABLES and the commit order */                                       \
