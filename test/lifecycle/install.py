@@ -51,7 +51,8 @@ def new_machine(world, host):
     # A cached thread can pass error 1213 on to a new connection (docs/reference/server-faults.md).
     lines = ["[mysqld]", "skip-name-resolve", "thread-cache-size=0", "log-bin-trust-function-creators",
              *world.lab.profile(f"settings {host.number}", profile).split()]
-    log_key = ["log.key_file=/srv/profile/log.keys"] if "log_key" in profile else ["log.encrypt=no"] * ("encryption" in profile)
+    without_key = ["log.encrypt=no"] * ("encryption" in profile)
+    log_key = ["log.key_file=/srv/profile/log.keys"] if "log_key" in profile else without_key
     if options := provider_options(world) + log_key:
         lines.append(f'wsrep_provider_options="{";".join(options)}"')
     lines += [f"{name}={world.settings[name]}" for name in SERVER_VARIABLES if world.settings[name]]

@@ -85,6 +85,7 @@ say "  an outsider"
 expect_silent "finds nothing in the packets" found "$MARKERS" cat "$LS_WORK/packets"
 for path in / /health /metrics /history /ui; do expect_silent "nor at $path" found "$MARKERS" page $path; done
 expect "  although the packets were captured" grep -aq "GET /metrics" "$LS_WORK/packets"
+# shellcheck disable=SC2016 # for awk
 expect_same "could not reach the SST's script" "127.0.0.1:4444" "$(on 2 awk '{ print $4 }' /root/listeners | sort -u | xargs)"
 
 say "  a local user"

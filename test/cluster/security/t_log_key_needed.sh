@@ -2,10 +2,11 @@
 # its rolling upgrade, and is told before the format is raised.
 # shellcheck source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
+# shellcheck source=test/cluster/upgrades.sh
 . "$(dirname "$0")/upgrades.sh"
 test_begin
 profile_has encryption && test_skip "it sets the encryption up itself"
-use_release $PREVIOUS
+use_release "$PREVIOUS"
 echo "1;$(od -An -vtx1 -N32 /dev/urandom | tr -d ' \n')" >"$LS_WORK/keys"
 must with_plugin
 NODE_CNF+=$'\nplugin-load-add=file_key_management\n'"file-key-management-filename=$LS_WORK/keys"
