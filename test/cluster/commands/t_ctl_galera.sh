@@ -15,6 +15,12 @@ expect "and the message says why" ctl_said "leads to the same server as"
 expect "conflicts fails" ctl_exits 3 1 conflicts
 expect "and says why" ctl_said "node2: does not run Lockstep"
 expect "upgrade-format too" ctl_exits 3 1 upgrade-format --yes
+must sql 1 "CREATE DATABASE old; CREATE TABLE old.m (id INT PRIMARY KEY) ENGINE=MyISAM ROW_FORMAT=FIXED"
+expect "a MyISAM table blocks a migration" eval "ctl_exits 1 1 migrate check && ctl_said '^blocker .*outside InnoDB'"
+convert=$(grep -o 'ALTER TABLE .* KEY_BLOCK_SIZE=0' "$LS_WORK/ctl.out")
+expect "unless it is to be kept" eval "ctl_exits 0 1 migrate check --other-engines=keep && ctl_said 'set cluster.other_engines=keep'"
+must sql 1 "$convert"
+expect "or is converted as advised" ctl_exits 0 1 migrate check
 expect "--watch repeats until it is interrupted" exits_with 130 timeout --preserve-status -s INT 5 \
     "$(ctl_program)" --no-defaults -u app -S "$(node_dir 1)/sock" status --watch --interval=100ms --json
 expect "with a line each time" test "$(grep -c '^{"healthy": true.*}$' "$LS_WORK/ctl.out")" -ge 2

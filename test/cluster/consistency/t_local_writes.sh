@@ -2,8 +2,9 @@
 # shellcheck shell=bash source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
 test_begin
+[ "${PATCHES:-}" != no ] || test_skip "it tests the hook"
 must cluster_start 2
-on() { sql "$1" "SET wsrep_sync_wait = 15; USE t; $2"; }
+on() { sql "$1" "SET wsrep_sync_wait = 15; DO (SELECT 1 FROM mysql.db LIMIT 1); USE t; $2"; }
 on_each() { on 1 "SET wsrep_on = OFF; $1" && on 2 "SET wsrep_on = OFF; $1"; }
 fails() { on 1 "$1" >/dev/null 2>"$LS_WORK/answer"; grep -qE "^ERROR 1180 .*$2" "$LS_WORK/answer" || { cat "$LS_WORK/answer"; false; }; }
 both() { echo "$(on 1 "$1" | xargs)/$(on 2 "$1" | xargs)"; }

@@ -130,6 +130,10 @@ static const char *own_refusal(const wsrep_key_t *keys, size_t count,
     }
     if (ls_node_abilities_lack(LS_CAN_CONVERT_ENGINES) &&
         needs_conversion(&st, text, keys, count)) {
+        if (ls_engine_choice() == LS_ENGINES_REFUSE) {
+            return REFUSED "cluster.other_engines=refuse forbids a new MyISAM, Aria or MEMORY "
+                           "table. Use ENGINE=InnoDB";
+        }
         return REFUSED "This node cannot convert a table to InnoDB for cluster.other_engines: its "
                        "server " LACKS ". Give the table ENGINE=InnoDB, or use another node";
     }
