@@ -100,8 +100,9 @@ def through_joins(s: Script) -> Iterator[Step]:
     for _ in range(3):
         tag = next(s.numbers)
         tables = " JOIN ".join(s.rng.sample([f"{table} m", f"{beside} i"], 2)) + " USING (n)"
+        changes = s.rng.choice([f"m.tag = {tag}", f"i.tag = {tag}", f"i.tag = {tag}, m.tag = {tag}"])
         yield from s.send(s.rng.choice([
-            f"UPDATE {tables} SET " + s.rng.choice([f"m.tag = {tag}", f"i.tag = {tag}", f"i.tag = {tag}, m.tag = {tag}"]),
+            f"UPDATE {tables} SET {changes}",
             f"DELETE {s.rng.choice(['m', 'i', 'i, m'])} FROM {tables} WHERE n = {s.rng.randint(1, ROWS)}",
             f"INSERT INTO {table} (n, tag) SELECT n + {tag}, {tag} FROM {beside}"]), tag)
 
