@@ -1,6 +1,8 @@
 // Says what each number of the adapter is in the server's own terms. `run` compiles this file with the server's source,
 // and compares the pairs of numbers that it leaves as comments in the assembly. Nothing is linked or executed.
 // A constant LS_NAME that is not mentioned here is compared with NAME.
+#include "sql_plugin.h" // first, or the server's own SHOW_ types are missing
+
 #include "mariadb.h"
 
 #include "sql_class.h"
