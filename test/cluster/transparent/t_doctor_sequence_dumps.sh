@@ -1,11 +1,9 @@
 # shellcheck shell=bash disable=SC2016 # backticks are doctor's
-# doctor warns that a default dump fails once there is a sequence. With its advice the dump works, and loads again.
+# doctor warns that a default dump of a sequence fails without patches. With its advice the dump works, and loads again.
 # shellcheck source=test/cluster/doctor.sh
 . "$(dirname "$0")/doctor.sh"
-# shellcheck source=test/cluster/transparent.sh
-. "$(dirname "$0")/transparent.sh"
 profile_without schema "it has sequences"
-without_switch
+node_options server.patches=no
 test_begin
 must with_plugin
 must cluster_start 2
@@ -26,13 +24,11 @@ expect "the options work" dump --single-transaction --skip-add-locks
 expect "and the dump loads" loads copy
 expect_same "with its rows, and ids that go on" 4 "$(draws 1 copy)"
 
-must transparent_set yes 1 2
 advised sequence-dumps "" '`single-transaction` and `skip-add-locks` into the group `[mariadb-dump]`'
 printf '%s\n' "[mariadb-dump]" single-transaction skip-add-locks >>"$(node_dir 1)/my.cnf"
 cured
-must sql 1 "ALTER SEQUENCE shop.s INCREMENT BY 1"
 must draws 1 shop >/dev/null
 expect "with the option file, a plain dump works" dump
 must sql 1 "DROP DATABASE shop"
-expect "and loads under cluster.transparent" loads shop
+expect "and loads" loads shop
 expect_same "with its rows, and ids that go on" 6 "$(draws 1 shop)"

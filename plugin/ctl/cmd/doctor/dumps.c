@@ -1,4 +1,5 @@
-/* Warns that mariadb-dump fails with its default options for a database that has a sequence. */
+/* Warns that mariadb-dump fails with its default options for a database that has a sequence, on a
+ * node that lacks patches. */
 #include "plugin/ctl/cmd/doctor/dumps.h"
 
 #include "plugin/ctl/cli/option_file.h"
@@ -42,6 +43,16 @@ static void note_setting(const struct ls_ctl_setting *s, void *ctx)
     }
 }
 
+static bool has_unpatched_node(struct ls_doctor *d)
+{
+    LS_EACH_NODE (n, d->cluster) {
+        if (n->status != NULL && !ls_ctl_status_is(n, "lockstep_server_mode", "patched")) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* A query that fails is not reported: the checks of tables ask the same, and do. */
 static void check_sequence_dumps(struct ls_doctor *d)
 {
@@ -49,7 +60,8 @@ static void check_sequence_dumps(struct ls_doctor *d)
     struct ls_ctl_node *n = ls_doctor_first_synced(d);
 
     (void)ls_ctl_option_files_read(note_setting, &o, NULL); /* main() has reported errors */
-    if (n == NULL || ((o.is_one_transaction || !o.locks_tables) && !o.adds_locks)) {
+    if (n == NULL || !has_unpatched_node(d) ||
+        ((o.is_one_transaction || !o.locks_tables) && !o.adds_locks)) {
         return;
     }
     n->timeout_us = d->timeout_us;
@@ -63,7 +75,7 @@ static void check_sequence_dumps(struct ls_doctor *d)
             "Give mariadb-dump the options `--single-transaction --skip-add-locks` wherever it "
             "runs. On this machine, put the lines `single-transaction` and `skip-add-locks` into "
             "the group `[mariadb-dump]` of an option file.",
-            "The database %s%s a sequence, which the server does not lock in a cluster. With its "
+            "The database %s%s a sequence, which a node without patches does not lock. With its "
             "default options, mariadb-dump fails there with error 1235.",
             ls_ctl_json_get(row, "first"),
             ls_ctl_json_is(row, "count", "1") ? " has" : " and others have");

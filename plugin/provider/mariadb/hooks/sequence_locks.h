@@ -2,7 +2,12 @@
  *
  * The server refuses any lock on a sequence while wsrep_on is set. It checks that after it has
  * opened the tables and before it locks them in InnoDB, so the session's wsrep_on is off in
- * between. A lock for writing stays refused. */
+ * between.
+ *
+ * A dump locks sequences for reading. Its load locks one table at a time for writing, and the
+ * server then refuses an INSERT if a default draws from a sequence, which it has not locked. So
+ * such a statement takes those sequences as an INSERT does, which keeps no other session from
+ * drawing. Any other lock for writing stays refused. */
 #ifndef LS_PROVIDER_MARIADB_HOOKS_SEQUENCE_LOCKS_H
 #define LS_PROVIDER_MARIADB_HOOKS_SEQUENCE_LOCKS_H
 

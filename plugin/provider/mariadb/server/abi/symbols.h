@@ -393,6 +393,11 @@ typedef void ls_server_error_handler(unsigned code, const char *text, unsigned l
     /* RSU needs a privilege */                                                                    \
     FN(LS_FOR_LOCAL_WRITES, lacks_privilege, "_Z19check_global_accessP3THD11privilege_tb", bool,   \
        void *thd, unsigned long long privileges, bool is_quiet)                                    \
+    /* the load of a dump locks the sequences of a table's defaults */                             \
+    FN(0, mark_inserting, "_ZN3LEX29mark_first_table_as_insertingEv", void, void *parsed)          \
+    FN(0, add_used_tables,                                                                         \
+       "_ZN23DML_prelocking_strategy12handle_tableEP3THDP17Query_tables_listP10TABLE_LISTPb",      \
+       bool, void *strategy, void *thd, void *list, const void *table, bool *has_routines)         \
     /* generated ids */                                                                            \
     FN(LS_FOR_IDS, duplicate_index, "_ZN7handler11get_dup_keyEi", unsigned, void *handler,         \
        int error)                                                                                  \
