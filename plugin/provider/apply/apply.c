@@ -151,7 +151,6 @@ bool ls_apply_present(struct ls_provider *p, void *recv_ctx, const wsrep_ws_hand
     void *rewritten = ls_cascade_tables_rewrite(flags, &events);
     void *unlimited = NULL, *shortened = NULL, *adapted = NULL;
     if ((flags & LS_WS_ISOLATION) == 0) {
-        events.len = ls_session_applicable_size(events.ptr, events.len);
         ls_exempt_rows();
         const wsrep_buf_t sent = events;
         adapted = ls_origin_settings_apply(flags, &events);
@@ -190,7 +189,6 @@ bool ls_apply_replay(struct ls_provider *p, void *trx_ctx, const wsrep_ws_handle
             retry.failures > 0 ? ls_ctas_replacing(data->ptr, data->len, &size) : NULL;
         wsrep_buf_t events = replacing != NULL ? (wsrep_buf_t){replacing, size} : *data;
 
-        events.len = ls_session_applicable_size(events.ptr, events.len);
         void *shortened = ls_long_annotations_cut(&events);
         ls_exempt_rows();
         const wsrep_buf_t sent = events;

@@ -10,6 +10,7 @@
 #include "plugin/provider/ddl/change_guard.h"
 #include "plugin/provider/ddl/origin/replace.h"
 #include "plugin/provider/mariadb/server/abi/server.h"
+#include "plugin/provider/mariadb/server/applier/applier_limits.h"
 #include "plugin/provider/mariadb/server/applier/cascade_tables.h"
 #include "plugin/provider/mariadb/server/durability/innodb.h"
 #include "plugin/provider/mariadb/server/locks/victim.h"
@@ -62,6 +63,7 @@ static wsrep_status_t replay_entry(struct ls_provider *p, struct ls_trx *trx, vo
             void *reduced = ls_other_engines_leave_out(&data);
             void *rewritten = ls_cascade_tables_rewrite(trx->flags, &data);
             ls_node_binlog_replay_begin(p, trx->unlogged, &data);
+            void *unlimited = ls_applier_limits_lift_in_replay(&data);
             ls_running_local_begin(&p->running, trx->seqno);
             if (ls_apply_replay(p, trx_ctx, &handle, trx->flags, &data, &meta)) {
                 rc = WSREP_OK;
@@ -69,6 +71,7 @@ static wsrep_status_t replay_entry(struct ls_provider *p, struct ls_trx *trx, vo
             ls_row_claims_post(&view); /* its rows were without their locks meanwhile */
             ls_running_local_end(&p->running);
             ls_node_binlog_apply_end();
+            ls_spill_free(unlimited);
             ls_spill_free(rewritten);
             ls_spill_free(reduced);
             ls_guard_leave(p->change.guard);

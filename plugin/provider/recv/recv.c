@@ -6,6 +6,7 @@
 #include "plugin/provider/apply/progress.h"
 #include "plugin/provider/ddl/build/builder.h"
 #include "plugin/provider/ddl/report.h"
+#include "plugin/provider/mariadb/server/applier/applier_limits.h"
 #include "plugin/provider/mariadb/server/locks/table_locks.h"
 #include "plugin/provider/mariadb/server/locks/victim.h"
 #include "plugin/provider/mariadb/server/session/isolation.h"
@@ -97,6 +98,7 @@ static void do_item(struct ls_provider *p, void *recv_ctx, struct ls_item *item,
             wake_server_once(p, recv_ctx);
         }
         if (!p->recv->no_state) {
+            ls_applier_limits_lift_by_sql();
             ls_apply_item(p, recv_ctx, item, exit_loop);
         }
     } /* else it is in the database, and passed when the orders were set to its position */

@@ -140,10 +140,9 @@ static bool is_by_sql(void)
     "/*M!110500 ,max_tmp_session_space_usage=1<<40*/"
 _Static_assert(sizeof(OF_ROWS) <= SET_SIZE, "it fits an event");
 
-static _Thread_local bool is_lifted_by_sql;
-
 void ls_applier_limits_lift_by_sql(void)
 {
+    static _Thread_local bool is_lifted_by_sql;
     static const char all[] = OF_ROWS
         ",updatable_views_with_limit=1,enforce_storage_engine=NULL,standard_compliant_cte=0,"
         "sort_buffer_size=GREATEST(@@sort_buffer_size,2097152)";
@@ -199,9 +198,7 @@ void *ls_applier_limits_lift_in_fragment(wsrep_buf_t *events)
     return copy;
 }
 
-void *ls_applier_limits_lift_in_rows(wsrep_buf_t *events, bool is_replay)
+void *ls_applier_limits_lift_in_replay(wsrep_buf_t *events)
 {
-    return is_by_sql() && (is_replay || !is_lifted_by_sql)
-               ? ls_applier_limits_lift_in_fragment(events)
-               : NULL;
+    return is_by_sql() ? ls_applier_limits_lift_in_fragment(events) : NULL;
 }

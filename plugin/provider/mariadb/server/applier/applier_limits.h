@@ -18,9 +18,9 @@ void ls_applier_limits_lift_table_size(const wsrep_buf_t *events);
 /* Lifts the limits of this applier's connection by SQL, where its variables may not be written, as
  * without patches. Call it before each write-set; only a thread's first call does anything. */
 void ls_applier_limits_lift_by_sql(void);
-/* Like ls_applier_limits_lift_in_fragment(), for the rows of an applier or a replay whose limits
- * nothing else has lifted. */
-void *ls_applier_limits_lift_in_rows(wsrep_buf_t *events, bool is_replay);
+/* Like ls_applier_limits_lift_in_fragment(), for a replay on such a node. Each has a new
+ * connection. */
+void *ls_applier_limits_lift_in_replay(wsrep_buf_t *events);
 
 /* Puts a statement that lifts the limits before a fragment's events, because the server applies
  * those on a connection that the provider never sees. Points *events to the copy, and returns that

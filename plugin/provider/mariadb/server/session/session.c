@@ -1,7 +1,6 @@
 /* Reads the statement's command, whose name the server's Com_ counters have, and some variables. */
 #include "plugin/provider/mariadb/server/session/session.h"
 
-#include "plugin/binlog/events.h"
 #include "plugin/provider/mariadb/server/abi/mirror_facts.h"
 #include "plugin/provider/mariadb/server/abi/server.h"
 #include "plugin/provider/mariadb/server/abi/symbols.h"
@@ -294,21 +293,6 @@ void ls_session_release_text(const void *events, size_t size)
         *(struct ls_server_text *)text = (struct ls_server_text){NULL, 0};
         ls_symbols.unlock(ls_server_connection());
     }
-}
-
-size_t ls_session_applicable_size(const void *events, size_t size)
-{
-    struct ls_reader r = ls_reader_init(events, size);
-    struct ls_binlog_event e;
-    size_t kept = 0;
-
-    if (ls_symbols.query != NULL || !ls_server_has_tables()) {
-        return size;
-    }
-    while (ls_events_next(&r, &e)) {
-        kept = e.type != LS_EVENT_ANNOTATE ? size - ls_reader_left(&r) : kept;
-    }
-    return ls_events_are_whole(events, size) ? kept : size;
 }
 
 const void *ls_session_statement(void)

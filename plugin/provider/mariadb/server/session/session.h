@@ -63,9 +63,6 @@ unsigned ls_session_error(void);
 const struct ls_server_text *ls_session_text(void);
 /* Ends that text if it lies in these events, which the server has applied (trap 43). */
 void ls_session_release_text(const void *events, size_t size);
-/* Returns how much of these events an applier may get. Where that text cannot be ended, as without
- * patches, it gets no annotation behind the last rows. */
-size_t ls_session_applicable_size(const void *events, size_t size);
 /* Identifies the statement, as against those of the triggers and functions that it calls. NULL:
  * unknown. */
 const void *ls_session_statement(void);
