@@ -40,6 +40,7 @@ static struct {
 static atomic_bool has_token; /* it is on disk, and stays as it is */
 static atomic_bool suspended;
 static _Thread_local struct ls_server_gtid last_attached;
+static _Thread_local bool lacks_gtid; /* this replica's last write-set has none, without patches */
 
 /* Makes a token if there is none. `lock` is held. */
 static bool save(void)
@@ -231,7 +232,7 @@ static const char *obstacle_without_patches(struct ls_piece events)
         return "This node is checking its position after a start. Nothing is lost";
     }
     return ls_ctas_is_in(events.data, events.len) && ls_server_is_in_transaction() &&
-                   ls_replica_sql_has_workers()
+                   ls_description_is_of_worker()
                ? "A parallel worker could apply the rows of this CREATE TABLE ... SELECT twice. "
                  "Nothing is lost. Run: STOP ALL SLAVES; SET GLOBAL slave_parallel_threads = 0; "
                  "START ALL SLAVES"
@@ -246,10 +247,12 @@ bool ls_source_position_attach(struct ls_ws_builder *b)
     const char *obstacle = obstacle_without_patches(events);
 
     last_attached.number = 0;
+    lacks_gtid = false;
     if (obstacle != NULL) {
         return refuse(obstacle);
     }
     if (!ls_async_replica_known() || !ls_async_replica_ending_gtid(events, &gtid)) {
+        lacks_gtid = ls_async_replica_is_by_sql() && ls_description_is_of_replica();
         return true;
     }
     const struct ls_server_gtid upto = barred_upto(gtid);
@@ -341,9 +344,13 @@ void ls_source_position_executed(void)
 
 bool ls_source_position_make_up(void)
 {
-    const struct ls_server_gtid gtid = last_attached;
+    struct ls_server_gtid gtid = last_attached;
 
+    if (lacks_gtid && !ls_replica_sql_find_logged(&gtid)) {
+        gtid.number = 0;
+    }
     last_attached.number = 0;
+    lacks_gtid = false;
     if (gtid.number != 0) {
         write_for_thread(gtid, LS_POSITION_ADVANCE);
     }

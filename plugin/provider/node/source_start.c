@@ -16,7 +16,7 @@
 
 #define POLL_US 10000
 #define POLLS_BETWEEN_QUERIES 100
-#define POLLS_BETWEEN_CORRECTIONS 20
+#define CORRECTION_ATTEMPTS 5
 
 static struct {
     bool is_wanted; /* the connections are to be examined */
@@ -119,12 +119,6 @@ static void bar(void *ctx, struct ls_server_gtid position)
     ls_source_position_bar(position);
 }
 
-static void report_unstarted(const struct ls_source_connection *c, unsigned error)
-{
-    ls_error_log("Cannot start replication from the source '%s' (error %u). Run START SLAVE",
-                 c->name, error);
-}
-
 /* Starts the connections that may start, and leaves the others in the list. Returns their number.
  */
 static size_t start_sound(struct ls_source_connection *list, size_t count)
@@ -148,7 +142,9 @@ static size_t start_sound(struct ls_source_connection *list, size_t count)
                          list[i].name, why);
             list[refused++] = list[i];
         } else if (error != 0) {
-            report_unstarted(&list[i], error);
+            ls_error_log(
+                "Cannot start replication from the source '%s' (error %u). Run START SLAVE",
+                list[i].name, error);
         }
     }
     return refused;
@@ -193,7 +189,10 @@ static bool correct_position(bool lowers)
     const enum ls_source_doubt before = ls_source_position_doubt();
 
     ls_source_position_raise_doubt(LS_SOURCE_UNKNOWN, true);
-    const unsigned error = ls_replica_sql_correct(lowers);
+    unsigned error = ls_replica_sql_correct(lowers);
+    for (int i = 0; error != 0 && i < CORRECTION_ATTEMPTS && stop_all() == 0; i++) {
+        error = ls_replica_sql_correct(lowers); /* an operator may have started a replica */
+    }
     if (error != 0) {
         ls_error_log(
             "Cannot correct gtid_slave_pos (error %u), so replication stays stopped. Set it "
@@ -202,6 +201,7 @@ static bool correct_position(bool lowers)
         return false;
     }
     ls_source_position_lower_doubt(before);
+    ls_info("gtid_slave_pos is corrected");
     return true;
 }
 
@@ -211,7 +211,8 @@ static void take_over(void)
 {
     struct ls_source_connection *list = NULL;
     size_t count = 0;
-    const bool is_sound = ls_source_position_doubt() == LS_SOURCE_SOUND;
+    const bool is_sound =
+        ls_source_position_doubt() == LS_SOURCE_SOUND && !ls_replica_sql_has_notes();
 
     while (!is_sound && ls_mirror_may_have_source() && !ls_replica_sql_server_accepts() &&
            pause_for(1)) {
@@ -230,32 +231,14 @@ static void take_over(void)
     ls_source_position_suspend(false);
 }
 
-/* For a position that is noted while the node runs. */
-static void correct_running(void)
-{
-    struct ls_source_connection *list = NULL;
-    size_t count = 0;
-
-    if (ls_async_replica_list(&list, &count) == 0 && stop_all() == 0 && correct_position(false)) {
-        for (size_t i = 0; i < count; i++) {
-            const unsigned error = list[i].applies ? ls_async_replica_start(&list[i]) : 0;
-
-            if (error != 0) {
-                report_unstarted(&list[i], error);
-            }
-        }
-    }
-    free(list);
-}
-
-static void examine(void)
+static void *run(void *arg)
 {
     struct ls_source_connection *list = NULL;
     size_t count = 0;
 
     while (!ls_async_replica_server_has_started()) {
         if (!pause_for(1)) {
-            return;
+            return NULL;
         }
     }
     if (start.is_held) {
@@ -281,27 +264,15 @@ static void examine(void)
         ls_source_position_clear_doubt();
     }
     free(list);
-}
-
-static void *run(void *arg)
-{
-    if (start.is_wanted) {
-        start.is_wanted = false;
-        examine();
-    }
-    while (ls_async_replica_is_by_sql() && pause_for(POLLS_BETWEEN_CORRECTIONS)) {
-        if (ls_replica_sql_has_notes()) {
-            correct_running();
-        }
-    }
     return NULL;
 }
 
 void ls_source_start_synced(void)
 {
-    if (!start.has_thread && (start.is_wanted || ls_async_replica_is_by_sql())) {
+    if (start.is_wanted) {
         atomic_store(&halted, false);
         start.has_thread = ls_thread_start(&start.thread, "ls-source", run, NULL);
+        start.is_wanted = !start.has_thread;
     }
 }
 

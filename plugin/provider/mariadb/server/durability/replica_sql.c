@@ -65,13 +65,23 @@ struct ls_server_gtid ls_replica_sql_position(unsigned domain)
     return (struct ls_server_gtid){.domain = domain, .server = gtid.server, .number = gtid.number};
 }
 
-bool ls_replica_sql_has_workers(void)
+bool ls_replica_sql_find_logged(struct ls_server_gtid *out)
 {
-    char *count = ask("SELECT @@slave_parallel_threads");
-    const bool has_none = count != NULL && strcmp(count, "0") == 0;
+    char *positions = ask("SELECT @@gtid_slave_pos"), *logged = ask("SELECT @@gtid_binlog_pos");
+    struct ls_listed_gtid last;
+    size_t count = 0;
 
-    free(count);
-    return !has_none;
+    for (const char *at = positions; ls_gtid_list_next(&at, &last);) {
+        const struct ls_listed_gtid next = ls_gtid_list_find(logged, last.domain);
+
+        if (next.server == last.server && next.number == last.number + 1) {
+            *out = (struct ls_server_gtid){next.domain, next.server, next.number};
+            count++;
+        }
+    }
+    free(logged);
+    free(positions);
+    return count == 1;
 }
 
 /* The server has opened its socket long before. It logs this connection as an aborted one. */
@@ -149,6 +159,26 @@ static char *compose(const char *list, bool lowers)
     return text;
 }
 
+static void note_waiter(void *id, const struct ls_own_row *row)
+{
+    *(unsigned long *)id = row->values[0] != NULL ? strtoul(row->values[0], NULL, 10) : 0;
+}
+
+/* The server destroys the condition variable on which such a query waits. */
+static void interrupt_waiters(void)
+{
+    char statement[sizeof("KILL QUERY 18446744073709551615")];
+    unsigned long id;
+
+    do {
+        id = 0;
+        (void)ls_local_sql_ask("SELECT ID FROM information_schema.PROCESSLIST "
+                               "WHERE STATE LIKE 'Waiting in MASTER_GTID_WAIT%' LIMIT 1",
+                               LS_HURRIED, note_waiter, &id);
+        snprintf(statement, sizeof(statement), "KILL QUERY %lu", id);
+    } while (id != 0 && ls_local_sql_ask(statement, LS_HURRIED, NULL, NULL) == 0);
+}
+
 unsigned ls_replica_sql_correct(bool lowers)
 {
     char *list = ask("SELECT @@gtid_slave_pos");
@@ -161,10 +191,11 @@ unsigned ls_replica_sql_correct(bool lowers)
     const uint64_t changes = notes.changes;
     ls_mutex_unlock(&lock);
 
+    interrupt_waiters();
     const unsigned error = ls_local_sql_ask(statement, LS_PATIENT, NULL, NULL);
 
     ls_mutex_lock(&lock);
-    if (changes == notes.changes) {
+    if (error == 0 && changes == notes.changes) {
         free(notes.at);
         notes = (struct notes){0};
     }

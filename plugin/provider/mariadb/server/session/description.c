@@ -4,13 +4,21 @@
 
 #include "plugin/provider/mariadb/server/abi/server.h"
 #include "plugin/provider/mariadb/server/abi/symbols.h"
+#include "plugin/provider/mariadb/server/session/client_address.h"
+#include "plugin/provider/mariadb/server/sql/local_sql.h"
 
+#include "wsrep/base/text.h"
 #include "wsrep/os/thread.h"
 
+#include <stdlib.h>
 #include <string.h>
 
 #define TRIES_MAX 100
 #define RETRY_US 100
+
+/* The first columns of SHOW PROCESSLIST. */
+enum { PROCESS_ID, PROCESS_USER, PROCESS_HOST, PROCESS_DB, PROCESS_COMMAND };
+enum role { ROLE_UNKNOWN, ROLE_OTHER, ROLE_SQL_THREAD, ROLE_WORKER };
 
 static const char *describe(char *buffer, size_t size, size_t statement_size)
 {
@@ -35,16 +43,80 @@ const char *ls_description_statement(char *buffer, size_t size)
     return "";
 }
 
-/* A client has a host or an address before its user. */
-bool ls_description_is_of_replica(void)
+struct process {
+    unsigned long id;
+    char *command;
+};
+
+static void note_process(void *ctx, const struct ls_own_row *row)
 {
-    static const char marker[] = ", query id ", user[] = " <replication_slave>";
-    char buffer[LS_DESCRIPTION_HEAD_SIZE];
+    const struct process *p = ctx;
+
+    if (row->count > PROCESS_COMMAND && row->values[PROCESS_ID] != NULL &&
+        row->values[PROCESS_COMMAND] != NULL &&
+        strtoul(row->values[PROCESS_ID], NULL, 10) == p->id) {
+        ls_text_copy(p->command, LS_DESCRIPTION_COMMAND_SIZE, row->values[PROCESS_COMMAND]);
+    }
+}
+
+void ls_description_command(char out[LS_DESCRIPTION_COMMAND_SIZE])
+{
+    out[0] = '\0';
+    (void)ls_local_sql_ask("SHOW PROCESSLIST", LS_HURRIED, note_process,
+                           &(struct process){ls_server_connection_id(), out});
+}
+
+static bool begins_with(const char *text, const char *head)
+{
+    return strncmp(text, head, strlen(head)) == 0;
+}
+
+/* A client has "localhost" or an address, and the SQL thread a user of its own. A worker has none
+ * of these, like other threads of the server, so only the process list tells. */
+static enum role find_role(void *connection)
+{
+    static const char marker[] = ", query id ";
+    char buffer[LS_DESCRIPTION_HEAD_SIZE], address[LS_CLIENT_IP_SIZE],
+        command[LS_DESCRIPTION_COMMAND_SIZE];
     const char *at = strstr(describe(buffer, sizeof(buffer), 1), marker);
 
     if (at == NULL) {
-        return false;
+        return ROLE_OTHER;
     }
     at += strlen(marker);
-    return strncmp(at + strspn(at, "0123456789"), user, strlen(user)) == 0;
+    at += strspn(at, "0123456789");
+    if (begins_with(at, " <replication_slave>")) {
+        return ROLE_SQL_THREAD;
+    }
+    if (begins_with(at, " localhost ") ||
+        (ls_client_address(connection, address) && address[0] != '\0')) {
+        return ROLE_OTHER;
+    }
+    ls_description_command(command);
+    return strcmp(command, "Slave_worker") == 0 ? ROLE_WORKER
+           : strcmp(command, "Killed") == 0     ? ROLE_UNKNOWN
+                                                : ROLE_OTHER;
+}
+
+static enum role role(void)
+{
+    static _Thread_local unsigned long id;
+    static _Thread_local enum role known;
+    const unsigned long now = ls_server_connection_id();
+
+    if (now != 0 && (now != id || known == ROLE_UNKNOWN)) {
+        id = now;
+        known = find_role(ls_server_connection());
+    }
+    return now != 0 ? known : ROLE_OTHER;
+}
+
+bool ls_description_is_of_replica(void)
+{
+    return role() == ROLE_SQL_THREAD || role() == ROLE_WORKER;
+}
+
+bool ls_description_is_of_worker(void)
+{
+    return role() == ROLE_WORKER;
 }

@@ -14,5 +14,12 @@ const char *ls_description_statement(char *buffer, size_t size);
 
 /* Whether this is the SQL thread or a worker of an asynchronous replica. */
 bool ls_description_is_of_replica(void);
+/* Whether it is such a worker. */
+bool ls_description_is_of_worker(void);
+
+/* Gets the connection's command as the process list shows it, where "Killed" can stand for any; ""
+ * if that cannot be read. It takes a query. */
+#define LS_DESCRIPTION_COMMAND_SIZE 32
+void ls_description_command(char out[LS_DESCRIPTION_COMMAND_SIZE]);
 
 #endif

@@ -21,9 +21,6 @@
 #define BEGINNING_SIZE 1024
 #define STATEMENT_MAX (16 << 20)
 
-/* The first columns of SHOW PROCESSLIST. */
-enum { PROCESS_ID, PROCESS_USER, PROCESS_HOST, PROCESS_DB, PROCESS_COMMAND };
-
 /* The last commit of this thread. */
 static _Thread_local struct {
     bool is_of_client, ends_transaction;
@@ -78,31 +75,11 @@ static void close_connection(const char *why)
     }
 }
 
-struct process {
-    unsigned long id;
-    bool is_no_bulk;
-};
-
-static void note_process(void *ctx, const struct ls_own_row *row)
-{
-    struct process *p = ctx;
-
-    if (row->count > PROCESS_COMMAND && row->values[PROCESS_ID] != NULL &&
-        row->values[PROCESS_COMMAND] != NULL &&
-        strtoul(row->values[PROCESS_ID], NULL, 10) == p->id) {
-        const char *command = row->values[PROCESS_COMMAND];
-
-        /* "Killed" can stand for any. */
-        p->is_no_bulk = strcmp(command, "Query") == 0 || strcmp(command, "Execute") == 0 ||
-                        strcmp(command, "Sleep") == 0;
-    }
-}
-
 /* The server executes a bulk INSERT or REPLACE of values once, and keeps its error. It executes any
  * other for each row of parameters, and clears the error after a release. */
 static bool forgets_error(void)
 {
-    struct process p = {.id = ls_server_connection_id()};
+    char command[LS_DESCRIPTION_COMMAND_SIZE];
     char *buffer = ls_alloc_raw(STATEMENT_MAX);
     struct ls_sql_text text;
 
@@ -111,10 +88,12 @@ static bool forgets_error(void)
                           (!ls_lexer_is(&s, "INSERT|REPLACE") || ls_lexer_seek(&s, "SELECT"));
 
     free(buffer);
-    return may_loop &&
-           ls_local_sql_ask("SHOW PROCESSLIST", LS_HURRIED, note_process, &p) !=
-               LS_ER_NOT_SUPPORTED_YET &&
-           !p.is_no_bulk;
+    if (!may_loop || !ls_own_session_known()) {
+        return false;
+    }
+    ls_description_command(command);
+    return strcmp(command, "Query") != 0 && strcmp(command, "Execute") != 0 &&
+           strcmp(command, "Sleep") != 0;
 }
 
 void ls_plain_answers_lost(void)

@@ -3,6 +3,7 @@
 
 #include "plugin/provider/mariadb/server/abi/server.h"
 #include "plugin/provider/mariadb/server/abi/symbols.h"
+#include "plugin/provider/mariadb/server/session/description.h"
 #include "plugin/provider/mariadb/server/session/public_session.h"
 #include "plugin/server/constants.h"
 #include "plugin/sql/clauses.h"
@@ -47,12 +48,15 @@ bool ls_statement_session_follows_primary(void)
     void *connection = ls_symbols.command != NULL ? ls_server_connection() : NULL;
     const int command = connection != NULL ? ls_symbols.command(connection) : 0;
 
+    if (ls_symbols.command == NULL) {
+        return ls_description_is_of_replica();
+    }
     return command == LS_COM_SLAVE_SQL || command == LS_COM_SLAVE_WORKER;
 }
 
 bool ls_statement_session_is_worker(void)
 {
-    return ls_statement_session_follows_primary() &&
+    return ls_symbols.command != NULL && ls_statement_session_follows_primary() &&
            ls_symbols.command(ls_server_connection()) == LS_COM_SLAVE_WORKER;
 }
 
