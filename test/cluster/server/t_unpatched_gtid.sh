@@ -1,4 +1,4 @@
-# With server.patches=no and wsrep_gtid_mode, a crash of all nodes repeats no GTID, and the warning's advice continues the domain.
+# With server.patches=no and wsrep_gtid_mode, a crash of all nodes repeats no GTID, and the domain goes on.
 # shellcheck shell=bash source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
 test_begin
@@ -11,7 +11,7 @@ last_number() { sql 1 "SELECT @@gtid_binlog_pos" | sed -n 's/.*100-1-\([0-9]*\).
 
 write() { sql 1 "INSERT INTO t.k VALUES (UUID())"; }
 crash_and_write() { node_kill 1; node_start 1 && write; }
-warns() { log_says 1 "cannot continue the GTIDs of domain 100"; }
+has_set_counter() { log_says 1 "setting the server's counter to 100-"; }
 
 say "  InnoDB has the last commit on its disk"
 must write
@@ -26,11 +26,7 @@ for _ in 1 2 3 4 5 6; do
     must write
     before=$(last_number)
     must crash_and_write
-    ! warns || break
-    expect_same "without a warning the numbers go on" $((before + 1)) "$(last_number)"
+    expect_same "the numbers go on" $((before + 1)) "$(last_number)"
+    ! has_set_counter || break
 done
-expect_same "no GTID is used again" "$before" "$(last_number)"
-expect "a warning says so" warns
-advice=$(grep "cannot continue the GTIDs" "$(node_log 1)" | grep -o "'SET [^']*'" | tr -d "'" | paste -sd ';')
-must sql 1 "$advice; INSERT INTO t.k VALUES ('d'); INSERT INTO t.k VALUES ('e')"
-expect_same "after its advice the numbers go on" $((before + 2)) "$(last_number)"
+expect "the node has set the counter that the server had lost" has_set_counter
