@@ -12,6 +12,13 @@ must mark_files 1 2 3
 
 expect "check finds the cluster ready" ctl_exits 0 1 migrate check
 expect "and names the option that has no effect" ctl_said "node1, node., node.: These options can stay, and have no effect: evs.send_window=512\\.$"
+printf '[mysqld]\nreplicate_ignore_db = t\n' >"$LS_WORK/filter.cnf"
+must sql 2 "SET GLOBAL init_connect = 'INSERT INTO t.k VALUES (UUID())'"
+in_space 1 "$(ctl_program)" --defaults-file="$LS_WORK/filter.cnf" --user=app --socket="$(node_dir 1)/sock" migrate check >"$LS_WORK/ctl.out"
+expect_same "what would refuse the start is a blocker" 1 $?
+expect "  a filter" ctl_said "^blocker +node1: Lockstep does not start with replicate_ignore_db"
+expect "  an init_connect" ctl_said "^blocker +node2: Lockstep does not start with an init_connect"
+must sql 2 "SET GLOBAL init_connect = ''"
 expect "a dry run succeeds" migrate 0 fence --to lockstep --dry-run
 expect "the wrong direction is refused" migrate 4 fence --to galera --yes
 expect "and neither has fenced" sql 2 "INSERT INTO t.k VALUES ('still open')"

@@ -3,6 +3,7 @@
 
 #include "gcomm/core/config.h"
 #include "gcomm/options/option_table.h"
+#include "plugin/ctl/cli/option_file.h"
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/cluster/check.h"
 #include "plugin/ctl/cluster/facts.h"
@@ -19,6 +20,7 @@
 #include "plugin/ctl/schema/columns.h"
 #include "plugin/problems/backup.h"
 #include "plugin/records/needed_settings.h"
+#include "plugin/sql/init_script.h"
 #include "sst/state/fence.h"
 
 #include <inttypes.h>
@@ -209,6 +211,29 @@ static void check_network(struct report *r, const struct ls_ctl_node *first)
     }
 }
 
+/* Only the option files show the filters, so those of other machines are not seen. */
+static void check_local_writes(struct report *r)
+{
+    const char *filter = r->node->address[0] == '/' ? ls_ctl_server_filter() : NULL;
+    const char *login = ls_ctl_variable(r->node, "init_connect");
+
+    if (filter != NULL) {
+        add(r, BLOCKER,
+            "Lockstep does not start with %s, which keeps writes on one node. Remove it from the "
+            "option files of all nodes",
+            filter);
+    }
+    if (ls_init_script_find_write(&(struct ls_sql_text){login, strlen(login), 0}, true).size > 0) {
+        add(r, BLOCKER,
+            "Lockstep does not start with an init_connect that may write, because the server does "
+            "not replicate that. Remove that statement");
+    }
+    if (ls_ctl_variable(r->node, "init_file")[0] != '\0') {
+        add(r, WARNING,
+            "Lockstep does not start if init_file may write, unless SET wsrep_on=OFF; comes first");
+    }
+}
+
 static void check_to_lockstep(struct report *r, const struct ls_ctl_node *first)
 {
     struct ls_ctl_node *n = r->node;
@@ -222,6 +247,7 @@ static void check_to_lockstep(struct report *r, const struct ls_ctl_node *first)
             "needs an SST. Set rsync or mariabackup in the option file first",
             ls_ctl_variable(n, "wsrep_sst_method"));
     }
+    check_local_writes(r);
     if (ls_unpatched_is_likely(version, NULL) && !ls_doctor_variable_is(n, "log_bin", "ON")) {
         add(r, BLOCKER, "With Lockstep, this node would take no writes: %s",
             ls_needed_setting_advice(LS_NEEDS_BINLOG));
