@@ -62,7 +62,7 @@ if [ "${PATCHES:-}" != no ]; then
 
     must run 1 "CREATE TABLE days (id INT PRIMARY KEY, at TIMESTAMP NULL, s TEXT, day DATE AS (DATE(at)) STORED,
         spans INT AS (s RLIKE 'a.b') STORED, k TEXT UNIQUE)"
-    insert() { echo "INSERT INTO days (id, at, s) VALUES ($1, '2024-03-01 $2', 'a\\nb')"; }
+    insert() { echo "INSERT INTO days (id, at, s) VALUES ($1, '2024-03-01 $2', CONCAT('a', CHAR(10), 'b'))"; }
     must run 1 "BEGIN; SET time_zone = '+09:00'; $(insert 1 02:00); SAVEPOINT a; SET time_zone = '+13:00'; $(insert 9 01:00); ROLLBACK TO a;
         SET STATEMENT time_zone = '-11:00', default_regex_flags = 'DOTALL' FOR $(insert 2 23:00); $(insert 3 02:00); COMMIT"
     must run 1 "SET wsrep_trx_fragment_size = 1, time_zone = '+09:00'; BEGIN; $(insert 4 02:00); SET time_zone = '-11:00'; $(insert 5 23:00); COMMIT"
