@@ -8,6 +8,7 @@ must cluster_start 2
 must source_start 3
 must source_follow slave_pos
 both() { for i in 1 2; do sql $i "SET wsrep_sync_wait = 15; $1"; done | xargs; }
+has_refused() { log_adds 1 "is not in InnoDB" || log_adds 2 "is not in InnoDB"; }
 
 for format in STATEMENT ROW; do
     must sql 3 "CREATE TABLE t.$format (id INT PRIMARY KEY) ENGINE=MyISAM; SET binlog_format = $format; INSERT INTO t.$format VALUES (1), (2)"
@@ -20,8 +21,9 @@ done
 
 must sql 3 "CREATE TABLE t.m (id INT) ENGINE=Aria"
 must source_caught_up
+log_mark 1 2
 must sql 1 "CREATE EVENT t.fills ON SCHEDULE EVERY 1 SECOND DO INSERT INTO t.m VALUES (1)"
-expect "an event's write is refused" wait_until 30 any_log_says "fills.*Table 't.m' is not in InnoDB"
+expect "an event's write is refused" wait_until 30 has_refused
 expect_same "  on all nodes" "0 0" "$(both "SELECT COUNT(*) FROM t.m")"
 
 if [ "${PATCHES:-}" != no ]; then
