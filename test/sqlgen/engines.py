@@ -20,7 +20,8 @@ USER = f"{ACCOUNT_PREFIX}plain"
 
 
 class Script:
-    """Session i is the administrator's on node i, and session NODES + i is an ordinary account's."""
+    """Session i is the administrator's on node i, session NODES + i is an ordinary account's, and session
+    2 * NODES + i stays outside replication."""
 
     def __init__(self, rng: random.Random, case: Case) -> None:
         self.rng, self.case = rng, case
@@ -39,8 +40,7 @@ class Script:
 
     def on_each_node(self, *statements: str) -> Iterator[Step]:
         """Makes what an upgraded cluster already has, and a new one would refuse."""
-        texts = ["SET wsrep_on = OFF, sql_log_bin = 0", *statements, "SET wsrep_on = ON, sql_log_bin = 1"]
-        yield from (self.sql(text, node) for node in range(NODES) for text in texts)
+        yield from (self.sql(text, 2 * NODES + node) for node in range(NODES) for text in statements)
 
     def other(self) -> tuple[str, list[Step]]:
         """A table of another engine with the same rows on all nodes, and the steps that make it."""
@@ -174,12 +174,13 @@ def generate(seed: int, steps: int, add: list[str], without: list[str], with_con
     """`steps` is the number of episodes. It has no conditions."""
     rng = random.Random(f"engines {seed}")
     areas = sorted((AREAS.keys() & add or set(AREAS)) - set(without))
-    places = [{"node": i % NODES, "user": USER if i >= NODES else None} for i in range(2 * NODES)]
+    places = [{"node": i % NODES, "user": USER if i // NODES == 1 else None} for i in range(3 * NODES)]
     case = Case(seed, areas, seed // BINLOG_RUN % 2 == 1,
                 [f"CREATE USER {USER} IDENTIFIED BY '{PASSWORD}'", f"GRANT ALL ON {DATABASE}.* TO {USER}"], places, [])
     script = Script(rng, case)
     case.steps += [script.sql(f"SET wsrep_sync_wait = 15, {rng.choice(SETTINGS if i < NODES else SETTINGS[3:])}", i)
-                   for i in range(len(places))]
+                   for i in range(2 * NODES)]
+    case.steps += [script.sql("SET wsrep_on = OFF, sql_log_bin = 0", 2 * NODES + node) for node in range(NODES)]
     for number, area in enumerate(rng.choices(areas, [WEIGHTS.get(area, 1) for area in areas], k=steps), 1):
         script.family, script.origin = area, rng.randrange(NODES)
         case.steps += [*AREAS[area](script), Step(0, "", area, wait=True, fault=f"compare {number}")]

@@ -4,6 +4,7 @@
 . "$(dirname "$0")/async_source.sh"
 NODE_CNF+=$'\nevent-scheduler=ON'
 test_begin
+[ "${PATCHES:-}" != no ] || test_skip "without patches the replica stops at the CREATE TABLE"
 must cluster_start 2
 must source_start 3
 must source_follow slave_pos
@@ -26,9 +27,7 @@ must sql 1 "CREATE EVENT t.fills ON SCHEDULE EVERY 1 SECOND DO INSERT INTO t.m V
 expect "an event's write is refused" wait_until 30 has_refused
 expect_same "  on all nodes" "0 0" "$(both "SELECT COUNT(*) FROM t.m")"
 
-if [ "${PATCHES:-}" != no ]; then
-    must sql 1 "CREATE DATABASE site"
-    expect "a dump that drops its database is loaded" sql 1 "DROP DATABASE site; CREATE DATABASE site; CREATE TABLE site.a (id INT) ENGINE=MyISAM; INSERT INTO site.a VALUES (1)"
-    expect_same "  on all nodes" "1 1" "$(both "SELECT COUNT(*) FROM site.a")"
-    expect "another session's table is still refused" refused 1180 1 "CREATE TABLE site.b (id INT) ENGINE=MyISAM"
-fi
+must sql 1 "CREATE DATABASE site"
+expect "a dump that drops its database is loaded" sql 1 "DROP DATABASE site; CREATE DATABASE site; CREATE TABLE site.a (id INT) ENGINE=MyISAM; INSERT INTO site.a VALUES (1)"
+expect_same "  on all nodes" "1 1" "$(both "SELECT COUNT(*) FROM site.a")"
+expect "another session's table is still refused" refused 1180 1 "CREATE TABLE site.b (id INT) ENGINE=MyISAM"
