@@ -142,3 +142,14 @@ void ls_events_session(const struct ls_binlog_event *e, struct ls_query_session 
         }
     }
 }
+
+bool ls_event_has_checksum(const struct ls_binlog_event *e)
+{
+    if (e->size < LS_EVENT_HEADER + LS_EVENT_CHECKSUM_SIZE) {
+        return false;
+    }
+    const size_t size = e->size - LS_EVENT_CHECKSUM_SIZE;
+    struct ls_reader r = ls_reader_init(e->bytes + size, LS_EVENT_CHECKSUM_SIZE);
+
+    return crc32_z(0, e->bytes, size) == ls_get_u32(&r);
+}

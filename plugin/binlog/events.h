@@ -17,6 +17,9 @@ struct ls_binlog_event {
     uint8_t type;
 };
 
+/* Whether the event ends with the CRC-32 of its other bytes. */
+bool ls_event_has_checksum(const struct ls_binlog_event *e);
+
 /* Whether it is the type of a row event (rows.h). */
 bool ls_event_has_rows(uint8_t type);
 

@@ -122,6 +122,17 @@ static void note_use(struct ls_writes *w, const struct ls_row_event *e)
     }
 }
 
+/* MariaDB 11 decides once for a connection whether its cached events get checksums, and gives them
+ * to one that is not replicating then. An applier would read each as another row. */
+static void note_checksum(struct ls_objections *o, const struct ls_binlog_event *e)
+{
+    if (e->type == LS_EVENT_TABLE_MAP && ls_event_has_checksum(e)) {
+        o->applier_fault =
+            "Rolled back, and no node has changed. This connection began to write while its "
+            "wsrep_on was off, so the other nodes could not read its rows. Use a new connection";
+    }
+}
+
 /* A program that is no server may send any bytes, and has no tables. */
 static void read_events(const struct reading *r)
 {
@@ -130,6 +141,9 @@ static void read_events(const struct reading *r)
     struct ls_row_event e;
 
     for (enum ls_walk_step step; (step = ls_event_walk_next(&walk, &e)) != LS_WALK_END;) {
+        if (has_tables) {
+            note_checksum(&r->writes->objections, &e.event);
+        }
         if (step == LS_WALK_MAP) {
             struct ls_named_table *t = table_named(r->writes, e.schema, e.table);
 
