@@ -76,7 +76,8 @@ never_waits("SELECT 1", "SELECT @@autocommit", "SELECT COUNT(*) > 0 FROM informa
             "SELECT COUNT(*) > 0 FROM (SELECT 1 FROM INFORMATION_SCHEMA.TABLES WHERE TABLE_SCHEMA = 't') d",
             "SELECT COUNT(*) >= 0 FROM performance_schema.threads", "EXECUTE IMMEDIATE 'SELECT 1'",
             "WITH c AS (SELECT 1 AS n) SELECT n FROM c", before=["USE t"])
-for lock in ["LOCK TABLES t.r READ"], ["FLUSH TABLES WITH READ LOCK"], ["BACKUP STAGE START", "BACKUP STAGE BLOCK_COMMIT"]:
+for lock in (["LOCK TABLES t.r READ"], ["FLUSH TABLES WITH READ LOCK"],
+             ["BACKUP STAGE START", "BACKUP STAGE BLOCK_COMMIT"]):
     never_waits("SELECT COUNT(*) FROM t.r", before=lock, hold=write)
 
 sees(READ)
