@@ -175,7 +175,7 @@ static const struct hook hooks[] = {
                  "InnoDB's `handler`",
      .purpose = "Lets an `ALTER TABLE` leave the order for its long work, and holds it before its "
                 "last step. Refuses or corrects calls that the server would not replicate. Gives a "
-                "later statement of a query its own time",
+                "later statement of a query its own time, and lets a dump lock sequences",
      .verified = "Four inherited functions stand at known distances from these slots, and the "
                  "statement's lock must fit at each call",
      .without = "A long `ALTER TABLE` stops all writes",
@@ -225,7 +225,8 @@ static const struct hook hooks[] = {
      .replaces = "`rnd_init`, `rnd_next`, `index_init` and `external_lock` of InnoDB's `handler`, "
                  "and the first two of a partitioned table's",
      .purpose = "Lets an applier search a table without a key from its last hit on. Keeps writers "
-                "out of a partitioned table that is copied",
+                "out of a partitioned table that is copied. Makes the causal wait for `LOCK "
+                "TABLES`, and after a reset of the connection",
      .verified = "The server has a row in `series.h`, and four inherited functions stand at known "
                  "distances from these slots",
      .without = "Each row takes a scan from the table's start, and on MariaDB 11 such a copy keeps "
