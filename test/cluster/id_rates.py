@@ -1,8 +1,8 @@
 #!/usr/bin/python3 -S
-"""id_rates.py LOAD TRANSACTIONS SOCKET...: six clients, spread over these nodes, insert into a new table without a retry.
+"""id_rates.py LOAD TRANSACTIONS SOCKET...: six clients on these nodes insert into a new table without a retry.
 
-Prints the errors 1213, the transactions, and the errors for 1,000 of them. Fails on another error, if a statement's ids are not
-consecutive, or if the table differs from what was acknowledged. TABLE replaces the table's definition."""
+Prints the errors 1213, the transactions, and the errors for 1,000 of them. Fails on another error, if a statement's ids
+are not consecutive, or if the table differs from what was acknowledged. TABLE replaces the table's definition."""
 
 import os
 import random

@@ -173,7 +173,8 @@ def book(node: int, end: float) -> None:
     for number in itertools.takewhile(lambda _: time.monotonic() < end, itertools.cycle((1, 2, 3))):
         try:
             connection.execute("BEGIN")
-            connection.execute(f"UPDATE rooms SET v = v + 1 WHERE id = {number}" if next(keys) % 4 == 0 else room(number))
+            update = f"UPDATE rooms SET v = v + 1 WHERE id = {number}"
+            connection.execute(update if next(keys) % 4 == 0 else room(number))
             turn = connection.execute(f"SELECT COUNT(*) FROM booked WHERE room = {number}")[0][0]
             connection.execute(f"INSERT INTO booked VALUES ({next(keys)}, {number}, {turn})")
             connection.execute("COMMIT")

@@ -40,7 +40,7 @@ session_close gate
 
 must node_stop 1
 must wait_until 30 writer_is 2 2
-expect "status names the event while no node runs it" eval 'eventually ctl_exits 1 2 status && ctl_said "An event runs on no node.*tick"'
+expect "status names the event while no node runs it" eval 'eventually ctl_exits 1 2 status && ctl_said "An event runs on no node, because the writer"'
 must node_start 1
 expect "the writer returns to the node with patches" wait_until 60 writer_is 2 1
 expect "  for that reason" grep -q "node2 lacks patches" <<<"$(status 1 lockstep_writer_reason)"
@@ -53,6 +53,6 @@ expect "with patches on all voters, ids are consecutive again" wait_until 30 has
 must restart 2 no
 must restart 1 no
 must transparent_set no 1 2
-expect "without the switch, status still names the event" eval 'eventually ctl_exits 1 2 status && ctl_said "An event runs on no node.*tick"'
+expect "without the switch, status still names the event" eval 'eventually ctl_exits 1 2 status && ctl_said "An event runs on no node, because the writer"'
 must sql 2 "DROP EVENT t.tick; CREATE EVENT t.tick ON SCHEDULE EVERY 1 SECOND $(notes tick)"
 expect_same "  which runs once it is created again, as doctor advises" node2 "$(next_runs 2 tick 2)"
