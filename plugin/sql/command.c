@@ -88,6 +88,18 @@ bool ls_command_may_copy_online(const struct ls_statement *st)
            !has_last(st->body, "ALGORITHM", "INPLACE|NOCOPY|INSTANT");
 }
 
+bool ls_command_changes_parsing(const struct ls_statement *st)
+{
+    for (struct ls_lexer s = st->settings; s.size > 0; ls_lexer_next(&s)) {
+        const struct ls_lexer name = ls_lexer_bare(&s);
+
+        if (ls_lexer_is(&name, "sql_mode|old_mode|old")) {
+            return true;
+        }
+    }
+    return false;
+}
+
 bool ls_command_names_own_account(const struct ls_sql_text *text)
 {
     struct ls_lexer s = ls_lexer_begin(text);

@@ -17,6 +17,9 @@ bool ls_command_takes_settings(const struct ls_statement *st);
  * names a lock or an algorithm which excludes that, or that manages partitions. */
 bool ls_command_may_copy_online(const struct ls_statement *st);
 
+/* Whether its SET STATEMENT names a variable under which the server parses statements. */
+bool ls_command_changes_parsing(const struct ls_statement *st);
+
 /* Whether it is an account statement with CURRENT_USER or CURRENT_ROLE. */
 bool ls_command_names_own_account(const struct ls_sql_text *text);
 /* Whether it is SET PASSWORD without FOR. */

@@ -16,6 +16,8 @@ tables() { echo "SELECT COUNT(*) FROM information_schema.TABLES WHERE TABLE_SCHE
 
 expect "the plugin runs" everywhere ACTIVE "SELECT PLUGIN_STATUS FROM information_schema.PLUGINS WHERE PLUGIN_NAME = 'lockstep_guard'"
 expect "and is not stored" everywhere 0 "SELECT COUNT(*) FROM mysql.plugin"
+must sql 1 "INSTALL SONAME 'lockstep_status'"
+expect "the status plugin can be installed beside it" everywhere ON "SELECT 'ON' FROM information_schema.PLUGINS WHERE PLUGIN_NAME = 'lockstep'"
 
 # ---- other storage engines ----
 for node in 1 2; do must run $node "SET wsrep_on = OFF; CREATE TABLE m (id INT) ENGINE=MyISAM"; done

@@ -53,6 +53,9 @@ if ! run 1 "ALTER TABLE parts MODIFY v BIGINT" 2>"$LS_WORK/answer"; then # where
     expect "a partitioned table is not copied online" grep -q "^ERROR 1180 .*Add LOCK=SHARED" "$LS_WORK/answer"
 fi
 expect "LOCK=SHARED changes a partitioned table" run 1 "ALTER TABLE parts MODIFY v BIGINT, LOCK=SHARED"
+expect "a mode for one statement is refused" is_refused 1 "SET STATEMENT sql_mode = 'ORACLE' FOR CREATE TABLE days (d DATE)" "Use SET SESSION"
+must run 1 "SET SESSION sql_mode = 'ORACLE'; CREATE TABLE days (d DATE)"
+expect "and that of the session travels" defined_alike days
 expect "under LOCK TABLES the settings are unknown" is_refused 1 "LOCK TABLES k WRITE; ALTER TABLE k ADD m INT" "UNLOCK TABLES first"
 expect "but a dump passes" run 1 "LOCK TABLES k WRITE; /*!40000 ALTER TABLE k DISABLE KEYS */; /*!40000 ALTER TABLE k ENABLE KEYS */"
 must run 1 "CREATE ALGORITHM=TEMPTABLE SQL SECURITY INVOKER VIEW w AS SELECT 1 AS a; ALTER VIEW w AS SELECT 2 AS a"

@@ -152,7 +152,7 @@ static enum ls_ctl_exit check_result(const struct ls_ctl_node *n)
 static void tidy_database(struct ls_ctl_node *n)
 {
     LS_AUTO char *plugin =
-        ls_ctl_value(n, "SELECT name FROM mysql.plugin WHERE dl LIKE 'lockstep\\_%%'");
+        ls_ctl_value(n, "SELECT dl FROM mysql.plugin WHERE dl LIKE 'lockstep\\_%%'");
     LS_AUTO char *events =
         ls_ctl_value(n, "SELECT GROUP_CONCAT(EVENT_SCHEMA, '.', EVENT_NAME SEPARATOR "
                         "', ') FROM information_schema.EVENTS "
@@ -167,7 +167,7 @@ static void tidy_database(struct ls_ctl_node *n)
                     "nodes have. To end that, run DROP USER %s",
                     admin);
     }
-    if (plugin != NULL && !ls_ctl_exec(n, "UNINSTALL PLUGIN `%s`", plugin)) {
+    if (plugin != NULL && !ls_ctl_exec(n, "UNINSTALL SONAME IF EXISTS '%s'", plugin)) {
         ls_ctl_warn("Cannot uninstall the status plugin: %s", n->error);
     }
     if (events != NULL) {

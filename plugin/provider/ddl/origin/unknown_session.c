@@ -40,7 +40,7 @@ static bool may_copy_partitions_online(const struct ls_statement *st, const wsre
 }
 
 static const char *find_reason(const struct ls_public_session *s, const struct ls_rewrite_query *q,
-                               const wsrep_key_t *keys, size_t count)
+                               const wsrep_key_t *keys, size_t count, bool has_printed_model)
 {
     const struct ls_statement st = ls_statement_parse(&q->text);
 
@@ -55,6 +55,10 @@ static const char *find_reason(const struct ls_public_session *s, const struct l
     }
     if (ls_command_takes_settings(&st) && ls_server_holds_table_locks()) {
         return "cannot read the settings of a session that holds LOCK TABLES. UNLOCK TABLES first";
+    }
+    if (ls_command_takes_settings(&st) && ls_command_changes_parsing(&st) && !has_printed_model) {
+        return "cannot read the mode in which it has parsed the statement. Use SET SESSION in "
+               "place of SET STATEMENT";
     }
     if (may_copy_partitions_online(&st, keys, count)) {
         return "cannot keep writers out of a partitioned table that is copied. Add LOCK=SHARED";
@@ -75,7 +79,8 @@ bool ls_unknown_session_refuses(const wsrep_key_t *keys, size_t count, wsrep_buf
     if (s == NULL || !ls_rewrite_read(events.ptr, events.len, &q)) {
         return false;
     }
-    const char *reason = find_reason(s, &q, keys, count);
+    const char *reason =
+        find_reason(s, &q, keys, count, ls_rewrite_has_prelude(events.ptr, events.len));
     free(q.memory);
     if (reason != NULL) {
         snprintf(text, sizeof(text), REFUSED "%s", reason);
