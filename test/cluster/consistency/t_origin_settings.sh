@@ -9,7 +9,7 @@ must cluster_prepare 3
 must node_start 1 --wsrep-new-cluster
 must node_start 2 --innodb-default-row-format=compact --div-precision-increment=15 --innodb-ft-enable-stopword=OFF \
     --default-regex-flags=DOTALL --default-time-zone=-03:00
-LOCKSTEP_SERVER_PATCHES=no must node_start 3 --log-bin=bin --log-slave-updates --innodb-flush-log-at-trx-commit=1
+LOCKSTEP_SERVER_PATCHES=no must node_start 3 --log-bin=bin --log-slave-updates --innodb-flush-log-at-trx-commit=1 --plugin-dir="$(installed_plugins)"
 must sql 1 "CREATE DATABASE t"
 run() { sql "$1" "USE t; $2"; }
 on_each() { for i in 1 2 3; do run "$i" "SET wsrep_sync_wait = 15; $1"; done | paste -sd ' '; }
