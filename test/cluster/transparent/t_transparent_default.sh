@@ -6,11 +6,11 @@
 test_begin
 must with_plugin
 must cluster_prepare 2
-# anew OPTIONS1 OPTIONS2: a new cluster whose nodes have these provider options.
+# anew OPTIONS1 OPTIONS2 [ARG2...]: a new cluster whose nodes have these provider options.
 anew() {
     local i
     for i in 2 1; do node_kill $i && node_wipe $i || return 1; done
-    LOCKSTEP_PROVIDER_OPTIONS=$1 node_start 1 --wsrep-new-cluster && LOCKSTEP_PROVIDER_OPTIONS=$2 node_start 2
+    LOCKSTEP_PROVIDER_OPTIONS=$1 node_start 1 --wsrep-new-cluster && LOCKSTEP_PROVIDER_OPTIONS=$2 node_start 2 "${@:3}"
 }
 # raises: and waits until node1 has applied every view that came of it.
 raises() { eventually ctl_exits 0 1 upgrade-format --yes && sql 1 "CREATE DATABASE raised"; }
@@ -46,7 +46,7 @@ must anew cluster.format=9 cluster.transparent=no
 must raises
 expect "nor if another node's options have it" transparent_is OFF 1 2
 
-must anew cluster.format=9 server.patches=no
+must anew cluster.format=9 server.patches=no --log-bin=bin --log-slave-updates
 log_mark 1
 must raises
 expect "nor beside a server without patches" transparent_is OFF 1 2
