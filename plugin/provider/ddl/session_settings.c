@@ -15,6 +15,7 @@
 #include "plugin/sql/charsets.h"
 #include "plugin/sql/rewrite.h"
 #include "plugin/sql/statement.h"
+#include "wsrep/base/alloc.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -24,6 +25,7 @@
 struct parsing {
     uint64_t sql_mode;
     bool utf8_is_mb4;
+    bool has_other_collations; /* than are in force */
 };
 
 struct events {
@@ -150,22 +152,35 @@ static char *add_settings(const struct ls_sql_text *text, uint64_t mode, size_t 
     return copy;
 }
 
-static void read_parsing(void *out)
+struct reading {
+    struct parsing *out;
+    char *collations; /* those in force; NULL: the server has none */
+};
+
+static void read_parsing(void *ctx)
 {
-    *(struct parsing *)out =
-        (struct parsing){ls_statement_session_sql_mode(), ls_session_takes_utf8_for_mb4()};
+    const struct reading *r = ctx;
+
+    *r->out = (struct parsing){ls_statement_session_sql_mode(), ls_session_takes_utf8_for_mb4(),
+                               r->collations != NULL &&
+                                   strcmp(r->collations, ls_session_collations()) != 0};
 }
 
 /* SET STATEMENT acts only after parsing, but the event has the values in force. */
 static struct parsing parsing_of(const struct ls_sql_text *text)
 {
-    struct parsing parsing = {text->sql_mode, ls_session_takes_utf8_for_mb4()};
+    struct parsing parsing = {text->sql_mode, ls_session_takes_utf8_for_mb4(), false};
 
     for (struct ls_lexer s = ls_statement_parse(text).settings; s.size > 0; ls_lexer_next(&s)) {
         const struct ls_lexer name = ls_lexer_bare(&s);
 
-        if (ls_lexer_is(&name, "sql_mode|old_mode|old") && ls_statement_session_is_known()) {
-            (void)ls_parsed_with_outer_settings(read_parsing, &parsing);
+        if (ls_lexer_is(&name, "character_set_collations|old|old_mode|sql_mode") &&
+            ls_statement_session_is_known()) {
+            const char *map = ls_session_collations();
+            struct reading r = {&parsing, map != NULL ? ls_strdup(map) : NULL};
+
+            (void)ls_parsed_with_outer_settings(read_parsing, &r);
+            free(r.collations);
             break;
         }
     }
@@ -231,7 +246,8 @@ void *ls_session_settings_add_record(struct ls_provider *p, const void *events, 
     return copy;
 }
 
-/* The server writes the text of a view itself, with the quotes of the sql_mode in force. */
+/* The server writes the text of a view itself, with the quotes of the sql_mode in force. And an
+ * event has only one list of collations, for both parsing and execution. */
 bool ls_session_settings_refuse(void)
 {
     if (!ls_statement_session_is_known()) {
@@ -240,8 +256,14 @@ bool ls_session_settings_refuse(void)
     struct ls_sql_text text = ls_statement_session_text();
 
     text.sql_mode = ls_statement_session_sql_mode();
-    return ls_statement_parse(&text).target == LS_ON_VIEW &&
-           parsing_of(&text).sql_mode != text.sql_mode &&
+    const struct parsing parsing = parsing_of(&text);
+    if (parsing.has_other_collations && ls_charsets_may_default(&text)) {
+        return ls_server_fail_statement(
+            "Refused, and no node has changed. This node has read the character sets with the "
+            "session's character_set_collations, and the other nodes would use those of SET "
+            "STATEMENT. Use SET SESSION character_set_collations");
+    }
+    return ls_statement_parse(&text).target == LS_ON_VIEW && parsing.sql_mode != text.sql_mode &&
            ls_server_fail_statement(
                "Refused, and no node has changed. This node has read the view in the session's "
                "sql_mode, and the other nodes would read it in that of SET STATEMENT. Use SET "
