@@ -42,6 +42,8 @@ done
 expect "  or is suspected" eventually ctl_exits 0 1 status
 must sql 1 "SET GLOBAL log_bin_trust_function_creators = ON"
 must sql 3 "SET GLOBAL log_bin_trust_function_creators = OFF"
+knows_distrust() { grep -q trusted-functions <<<"$(sql 1 "SHOW STATUS LIKE 'lockstep%'")"; }
+must wait_until 30 knows_distrust
 writing="FUNCTION t.f() RETURNS INT MODIFIES SQL DATA RETURN 1"
 expect "a function that its binary log would refuse is refused" eventually fails_for "server of node3 cannot .*apply a function" 1 "CREATE OR REPLACE $writing"
 expect "  unless it is declared harmless" sql 1 "CREATE FUNCTION t.g() RETURNS INT NO SQL RETURN 1"
