@@ -156,8 +156,8 @@ PARTS = {
     "alter": Part(alter, ["alter --rows 500000 --pairs 1"]),
     "tables": Part(as_printed, ["tables --a {peer} --pairs 3"]),
     "replicas": Part(as_printed, ["replicas"]),
-    "unpatched": Part(as_printed, [SETTINGS + "patches-yes-flush0 patches-no-flush0 patches-yes-flush1 "
-                                              "patches-no-flush1 patches-yes-binlog patches-no-binlog"]),
+    "unpatched": Part(as_printed, [SETTINGS + "patches-yes-flush1 patches-no-flush1 "
+                                              "patches-yes-binlog patches-no-binlog"]),
     "disks": Part(disks, [HEADLINE_SETTINGS + "disks --results {directory}/disks.jsonl"]),
     "orders": Part(as_printed, ["orders --a {peer} --baseline={baseline} --pairs 4 --seconds 4 --ist-pairs 4"]),
     "starved": Part(as_printed, [BESIDE_BASELINE + "plain queries queries-each pinned throttled"]),
@@ -193,8 +193,7 @@ OTHERS = {
 
 HEADLINE_PARTS = ("switched", "disks", "failover", "outage", "ahead")
 HEADLINE_SYSBENCH = ("16 clients on one node, flush=1", "16 clients on each node, flush=1",
-                     "16 clients on each node, flush=1, `server.patches=no`", "16 clients on each node, flush=0",
-                     "One client, flush=1")
+                     "16 clients on each node, flush=0", "One client, flush=1")
 HEADLINE_DISKS = ("8 clients update one row; flush=1", "One client inserts; flush=2")  # the clearest losses
 
 

@@ -39,7 +39,6 @@ DISKS = """| Disk | Load | Setting | galera-4, per second | Lockstep | Ratio | R
 
 SWITCHED = "\n".join(f"| {who}, flush={flush} | 10 | 9 | 0.9{flush} | | 1.00 |" for flush in (1, 0)
                      for who in ("One client", "16 clients on one node", "16 clients on each node"))
-SWITCHED += "\n| 16 clients on each node, flush=1, `server.patches=no` | 10 | 8 | 0.80 | | 1.00 |"
 
 
 def waits(rows: str, **providers: str) -> str:
@@ -107,7 +106,7 @@ class Figures(unittest.TestCase):
         self.assertRegex(page, r"(?s)sync:.*one row; flush=1 \| 10 \| 7 \| 0.70 .*Fast:.*inserts; flush=1 \| 50 ")
         self.assertIn("`test/bench/settings --pairs 5 --seconds 10 --only disks`", page)
         for row in ("one client, flush=1 | 1 | 0.91", "inserts, flush=2 | 1 | 0.25", "one row, flush=1 | 1 | 0.70",
-                    "`server.patches=no` | 1 | 0.80", "16 clients on each node, flush=0 | 1 | 0.90",
+                    "16 clients on each node, flush=0 | 1 | 0.90",
                     "16 clients on one node, flush=1 | 1 | 0.91", "16 clients on each node, flush=1 | 1 | 0.91"):
             self.assertIn(f"{row} |\n", readme)
         self.assertIn("`ALTER TABLE` of 500 rows | 2,900 ms | 70 ms |\n", readme)
