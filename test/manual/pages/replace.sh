@@ -14,6 +14,9 @@ for i in 1 2 3; do
 done
 borrow operating/load-balancers.md "Choose a configuration" 6 "lockstepctl haproxy >"
 borrow operating/load-balancers.md "Choose a configuration" 6 "systemctl restart haproxy"
+# With cluster.transparent the event would move with the writer, and step 6 would find nothing.
+shell 1 "lockstepctl set cluster.transparent=no"
+must until_true status_is 1 lockstep_transparent OFF
 must ask 1 "CREATE USER app IDENTIFIED BY 'app'; GRANT ALL ON shop.* TO app; CREATE TABLE shop.sale (id SERIAL);
     SET GLOBAL event_scheduler = ON; CREATE EVENT shop.nightly ON SCHEDULE EVERY 1 DAY DO DO 1"
 shell 1 "lockstepctl switchover db1; lockstepctl switchover --any"
