@@ -64,7 +64,7 @@ setup_first_node() {
     expect "  where sequences and events need no change" eval '! ctl_said "INCREMENT BY 0|Only this node will run them"'
     expect "on a terminal, it asks whether to convert the table" eval \
         "exits_with 4 on 1 script -qec 'lockstepctl init production' /dev/null <<<n && ctl_said 'Convert 1 table to InnoDB'"
-    expect "  which --yes does not answer" refuses 4 1 "fix-schema.*other-engines=keep" init production --yes
+    expect "  which --yes does not answer" unchanged 4 1 "fix-schema.*other-engines=keep" init production --yes
     must killed_at 1 "${CERTIFICATES[0]}" init production --fix-schema
     must runs 0 1 init production --dry-run --json
     expect "--fix-schema leaves no finding" ctl_json 'not j.get("findings")'
