@@ -10,6 +10,9 @@
 #include <stdlib.h>
 #include <string.h>
 
+#define NATIVE_HASH_LEN 41
+#define OLD_HASH_LEN 16
+
 /* ---- characters of two bytes ---- */
 
 static bool is_between(uint8_t byte, uint8_t low, uint8_t high)
@@ -156,6 +159,32 @@ static struct ls_password *take_call(struct scan *s, enum ls_password_form form)
     return add(s, form, &first, &literal);
 }
 
+/* The server checks a length after it has converted the text, which leaves only ASCII alike. It
+ * also takes the word "invalid". */
+static bool cannot_be_hash(const struct ls_password_text *text)
+{
+    for (size_t i = 0; i < text->len; i++) {
+        if (!is_between((uint8_t)text->at[i], ' ', '~')) {
+            return false;
+        }
+    }
+    return text->len != NATIVE_HASH_LEN && text->len != OLD_HASH_LEN &&
+           strcmp(text->at, "invalid") != 0;
+}
+
+/* Stays at the token. NULL: it may be a hash, or is no string. */
+static struct ls_password *take_misplaced(struct scan *s, enum ls_password_form form)
+{
+    if (!is_password(&s->at)) {
+        return NULL;
+    }
+    const struct ls_password_text text = value_of(s, &s->at);
+    const bool is_misplaced = cannot_be_hash(&text);
+
+    free(text.at);
+    return is_misplaced ? add(s, form, &s->at, &s->at) : NULL;
+}
+
 /* ---- statements ---- */
 
 static void take_plugins(struct scan *s)
@@ -167,6 +196,7 @@ static void take_plugins(struct scan *s)
         if (ls_lexer_skip(&s->at, "USING|AS")) {
             struct ls_password *added = take_call(s, LS_PASSWORD_VIA);
 
+            added = added != NULL ? added : take_misplaced(s, LS_PASSWORD_MISPLACED);
             if (added != NULL) {
                 added->plugin = value_of(s, &plugin);
             }
@@ -191,6 +221,8 @@ static void take_accounts(struct scan *s)
             ls_lexer_next(&s->at);
         } else if (is_password(&s->at)) {
             (void)add(s, LS_PASSWORD_BY, &s->at, &s->at);
+        } else if (ls_lexer_skip(&s->at, "PASSWORD")) {
+            (void)take_misplaced(s, LS_PASSWORD_MISPLACED);
         }
     }
 }
@@ -205,6 +237,7 @@ static void take_assignments(struct scan *s)
             s->account = ls_lexer_skip(&s->at, "FOR") ? s->at : (struct ls_lexer){0};
             (void)ls_lexer_seek_outer(&s->at, "=");
             ls_lexer_next(&s->at);
+            (void)take_misplaced(s, LS_PASSWORD_SET_MISPLACED);
             (void)take_call(s, ls_lexer_is(&s->at, "PASSWORD") ? LS_PASSWORD_SET
                                                                : LS_PASSWORD_SET_OLD);
         }
@@ -293,6 +326,9 @@ char *ls_passwords_replace(const struct ls_sql_text *text, const struct ls_passw
     for (size_t i = 0; i < all->count; i++) {
         const struct ls_password *p = &all->at[i];
 
+        if (p->hash == NULL) {
+            continue;
+        }
         ls_edit_replace(&copy, text->at + p->begin, p->end - p->begin,
                         p->form == LS_PASSWORD_BY ? " PASSWORD '" : "'");
         ls_edit_append(&copy, p->hash, strlen(p->hash));

@@ -10,6 +10,9 @@ enum ls_password_form {
     LS_PASSWORD_VIA,     /* IDENTIFIED VIA plugin USING PASSWORD('x') */
     LS_PASSWORD_SET,     /* SET PASSWORD = PASSWORD('x') */
     LS_PASSWORD_SET_OLD, /* SET PASSWORD = OLD_PASSWORD('x') */
+    /* A text that stands where a hash belongs, and cannot be one of the built-in plugins: */
+    LS_PASSWORD_MISPLACED,     /* IDENTIFIED BY PASSWORD 'x', IDENTIFIED VIA plugin USING 'x' */
+    LS_PASSWORD_SET_MISPLACED, /* SET PASSWORD = 'x', as in MySQL */
 };
 
 /* Bytes in the statement's character set, with a NUL behind them. */
@@ -22,9 +25,9 @@ struct ls_password {
     enum ls_password_form form;
     size_t begin, end; /* what the hash replaces */
     struct ls_password_text clear;
-    struct ls_password_text plugin;     /* of LS_PASSWORD_VIA */
+    struct ls_password_text plugin;     /* after VIA */
     struct ls_password_text user, host; /* NULL: the session's account */
-    char *hash;                         /* the caller's, for free() */
+    char *hash;                         /* the caller's, for free(). NULL: the text stays */
 };
 
 enum ls_secrecy {

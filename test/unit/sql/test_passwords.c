@@ -40,9 +40,9 @@ static void each_form_is_replaced(void **state)
     check(
         "CREATE OR REPLACE USER `a``b`@10.0.0.1 IDENTIFIED /* x */ BY \"p\"", LS_SECRECY_COMPOUND,
         "CREATE OR REPLACE USER `a``b`@10.0.0.1 IDENTIFIED /* x */ BY  PASSWORD 'p|a`b|10.0.0.1|'");
-    check("ALTER USER CURRENT_USER() IDENTIFIED VIA a OR b AS 'h' OR 'c' USING PASSWORD ('p')",
+    check("ALTER USER CURRENT_USER() IDENTIFIED VIA a OR b AS '' OR 'c' USING PASSWORD ('p')",
           LS_SECRECY_SINGLE,
-          "ALTER USER CURRENT_USER() IDENTIFIED VIA a OR b AS 'h' OR 'c' USING 'p|||c'");
+          "ALTER USER CURRENT_USER() IDENTIFIED VIA a OR b AS '' OR 'c' USING 'p|||c'");
     check("GRANT SELECT (a, b), INSERT ON d.t TO u@'h' IDENTIFIED BY 'p'", LS_SECRECY_GRANT,
           "GRANT SELECT (a, b), INSERT ON d.t TO u@'h' IDENTIFIED BY  PASSWORD 'p|u|h|'");
     check("GRANT r TO a, b IDENTIFIED WITH x AS PASSWORD('p')", LS_SECRECY_COMPOUND,
@@ -67,10 +67,21 @@ static void a_password_is_read_as_the_server_does(void **state)
              "SET PASSWORD = '\x95\n|||'");
 }
 
+static void a_text_in_place_of_a_hash_is_found(void **state)
+{
+    check("SET PASSWORD FOR u = 'p'", LS_SECRECY_SINGLE, "SET PASSWORD FOR u = 'p|u|%|'");
+    check("CREATE USER u IDENTIFIED BY PASSWORD 'p', v IDENTIFIED VIA a AS 'q' OR b",
+          LS_SECRECY_COMPOUND,
+          "CREATE USER u IDENTIFIED BY PASSWORD 'p|u|%|', v IDENTIFIED VIA a AS 'q|v|%|a' OR b");
+}
+
 static void other_texts_stay(void **state)
 {
     check("CREATE USER u IDENTIFIED BY ''", LS_SECRECY_SINGLE, NULL);
-    check("CREATE USER u IDENTIFIED BY PASSWORD '*AB'", LS_SECRECY_SINGLE, NULL);
+    check("CREATE USER u IDENTIFIED BY PASSWORD '0123456789abcdef'", LS_SECRECY_SINGLE, NULL);
+    check("SET PASSWORD = '*0123456789012345678901234567890123456789'", LS_SECRECY_SINGLE, NULL);
+    check("SET PASSWORD = 'invalid'", LS_SECRECY_SINGLE, NULL);
+    check("SET PASSWORD = ''", LS_SECRECY_SINGLE, NULL);
     check("CREATE USER u IDENTIFIED BY 'unclosed", LS_SECRECY_SINGLE, NULL);
     check("CREATE PROCEDURE p() CREATE USER u IDENTIFIED BY 'p'", LS_SECRECY_SINGLE, NULL);
     check("ALTER SERVER s OPTIONS (PASSWORD 'p')", LS_SECRECY_SINGLE, NULL);
@@ -103,6 +114,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(each_form_is_replaced),
         cmocka_unit_test(a_password_is_read_as_the_server_does),
+        cmocka_unit_test(a_text_in_place_of_a_hash_is_found),
         cmocka_unit_test(other_texts_stay),
         cmocka_unit_test(any_prefix_is_safe),
     };

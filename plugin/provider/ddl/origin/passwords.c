@@ -17,8 +17,10 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <strings.h>
 
 #define REASON_SIZE 512
+#define NO_HASH "not a hash"
 #define HIDDEN_TEXT "(a statement that may have a password)"
 
 static _Thread_local struct {
@@ -50,7 +52,26 @@ static void complete_name(struct ls_password_text *name, const char *invoker)
 
 static bool is_of_account(const struct ls_password *p)
 {
-    return p->form == LS_PASSWORD_SET || p->form == LS_PASSWORD_SET_OLD;
+    return p->form == LS_PASSWORD_SET || p->form == LS_PASSWORD_SET_OLD ||
+           (p->form == LS_PASSWORD_SET_MISPLACED && p->hash != NULL);
+}
+
+/* The built-in plugins reject the stand-in as they do the text. Another plugin may accept that. */
+static void hide_misplaced(struct ls_password *p)
+{
+    bool is_later;
+
+    if (p->form == LS_PASSWORD_SET_MISPLACED) {
+        p->plugin.at = ls_alloc(LS_PLUGIN_NAME_SIZE);
+        if (!ls_password_plugins_of_account(p->user.at, p->host.at, p->plugin.at, &is_later)) {
+            return;
+        }
+    }
+    const char *plugin = p->plugin.at;
+    if (plugin == NULL || plugin[0] == '\0' || strcasecmp(plugin, LS_PLUGIN_NATIVE_PASSWORD) == 0 ||
+        strcasecmp(plugin, LS_PLUGIN_OLD_PASSWORD) == 0) {
+        p->hash = ls_strdup(NO_HASH);
+    }
 }
 
 /* *is_later: the server raises an error for the account's first plugin, and then sets the password
@@ -107,6 +128,11 @@ static bool hash_all(const struct ls_query_session *session)
 
         complete_name(&all->at[i].user, session->user);
         complete_name(&all->at[i].host, session->host);
+        if (all->at[i].form == LS_PASSWORD_MISPLACED ||
+            all->at[i].form == LS_PASSWORD_SET_MISPLACED) {
+            hide_misplaced(&all->at[i]);
+            continue;
+        }
         ok = hash(&all->at[i], &is_later) && (!(is_compound || is_later) || validate(&all->at[i]));
     }
     return ok;
@@ -122,10 +148,9 @@ bool ls_origin_passwords_begin(wsrep_buf_t *events)
     statement.found =
         ls_passwords_find(&query.text, ls_statement_session_collation_name(query.session.client));
     const bool ok = hash_all(&query.session);
-    if (ok && statement.found.count > 0) {
-        size_t len = 0, size = 0;
-        const char *text = ls_passwords_replace(&query.text, &statement.found, &len);
-
+    size_t len = 0, size = 0;
+    const char *text = ok ? ls_passwords_replace(&query.text, &statement.found, &len) : NULL;
+    if (text != NULL) {
         statement.shown = (struct ls_server_text){text, len};
         statement.events =
             ls_rewrite_text(events->ptr, events->len, (struct ls_piece){text, len}, &size);
