@@ -6,6 +6,7 @@
 #include "plugin/provider/apply/cache_space.h"
 #include "plugin/provider/apply/context.h"
 #include "plugin/provider/apply/durability.h"
+#include "plugin/provider/apply/failure_copy.h"
 #include "plugin/provider/apply/leftover_table.h"
 #include "plugin/provider/apply/other_engines.h"
 #include "plugin/provider/apply/progress.h"
@@ -25,6 +26,7 @@
 #include "plugin/provider/mariadb/hooks/generated_ids.h"
 #include "plugin/provider/mariadb/server/abi/server.h"
 #include "plugin/provider/mariadb/server/applier/applier_limits.h"
+#include "plugin/provider/mariadb/server/applier/apply_failure.h"
 #include "plugin/provider/mariadb/server/applier/cascade_tables.h"
 #include "plugin/provider/mariadb/server/applier/long_annotations.h"
 #include "plugin/provider/mariadb/server/applier/origin_settings.h"
@@ -136,6 +138,14 @@ static bool adopt_strict_mode(struct ls_provider *p, uint32_t flags)
            ls_innodb_set_strict(&p->innodb, (flags & LS_WS_STRICT_ON) != 0);
 }
 
+/* The server also copies a write-set whose error it ignores. */
+static void remove_copy(struct ls_provider *p, const wsrep_trx_meta_t *meta, bool ok)
+{
+    if (!ok || ls_apply_failure_error(0) != NULL) {
+        ls_failure_copy_remove(p, meta->gtid.seqno);
+    }
+}
+
 bool ls_apply_present(struct ls_provider *p, void *recv_ctx, const wsrep_ws_handle_t *handle,
                       uint32_t flags, const wsrep_buf_t *data, const wsrep_trx_meta_t *meta,
                       wsrep_bool_t *exit_loop)
@@ -162,6 +172,7 @@ bool ls_apply_present(struct ls_provider *p, void *recv_ctx, const wsrep_ws_hand
     }
     bool ok =
         p->server.apply(recv_ctx, handle, shown, &events, meta, exit_loop) == WSREP_CB_SUCCESS;
+    remove_copy(p, meta, ok);
     ls_session_release_text(events.ptr, events.len);
     ls_generated_ids_note_applied();
     ls_spill_free(shortened);
@@ -196,6 +207,7 @@ bool ls_apply_replay(struct ls_provider *p, void *trx_ctx, const wsrep_ws_handle
         ls_applier_limits_lift_table_size(&sent);
         ls_retry_begin(&retry);
         ok = p->server.apply(trx_ctx, handle, flags, &events, meta, &exit_loop) == WSREP_CB_SUCCESS;
+        remove_copy(p, meta, ok);
         ls_session_release_text(events.ptr, events.len);
         ls_variables_restore();
         ls_spill_free(adapted);

@@ -5,6 +5,7 @@
 #include "plugin/provider/apply/apply.h"
 #include "plugin/provider/apply/cache_space.h"
 #include "plugin/provider/apply/durability.h"
+#include "plugin/provider/apply/failure_copy.h"
 #include "plugin/provider/apply/open_creations.h"
 #include "plugin/provider/apply/progress.h"
 #include "plugin/provider/apply/reapply.h"
@@ -668,6 +669,9 @@ wsrep_status_t ls_commit_order_leave(wsrep_t *self, const wsrep_ws_handle_t *han
         return WSREP_OK;
     }
     ls_unsynced_commit_ask(false);
+    if (error != NULL && error->len > 0 && meta != NULL) { /* a lost vote may end the server */
+        ls_failure_copy_remove(p, meta->gtid.seqno);
+    }
     const bool is_withheld = ls_retry_takes_error(error);
     if (is_withheld || (error != NULL && error->len > 0)) {
         ls_binlog_commit_has_error();
