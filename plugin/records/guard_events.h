@@ -24,6 +24,8 @@ struct lockstep_guard {
     void (*has_executed)(unsigned long long query_id, const char *text, size_t len);
     /* The plugin passes no more events. */
     void (*ends)(void);
+    /* A connection has ended. Only this one may be called on another thread. */
+    void (*has_disconnected)(unsigned long connection_id);
 };
 
 /* Returns the functions for a plugin that is starting, or NULL if this node needs no events. */

@@ -6,6 +6,8 @@
 #include <my_global.h>
 #include <mysql/plugin_audit.h>
 
+#define EVENTS                                                                                     \
+    (MYSQL_AUDIT_TABLE_CLASSMASK | MYSQL_AUDIT_GENERAL_CLASSMASK | MYSQL_AUDIT_CONNECTION_CLASSMASK)
 /* The server refuses an empty mask. No event has this class. */
 #define NO_EVENTS (1UL << (MYSQL_AUDIT_TABLE_CLASS - 1))
 
@@ -35,6 +37,13 @@ static void pass_general(const struct mysql_event_general *e)
     }
 }
 
+static void pass_connection(const struct mysql_event_connection *e)
+{
+    if (e->event_subclass == MYSQL_AUDIT_CONNECTION_DISCONNECT) {
+        provider->has_disconnected(e->thread_id);
+    }
+}
+
 /* A connection passes each of its events to all the audit plugins that it uses. */
 static void notify(MYSQL_THD thd, unsigned class, const void *event)
 {
@@ -45,6 +54,8 @@ static void notify(MYSQL_THD thd, unsigned class, const void *event)
         pass_table(event);
     } else if (class == MYSQL_AUDIT_GENERAL_CLASS) {
         pass_general(event);
+    } else if (class == MYSQL_AUDIT_CONNECTION_CLASS) {
+        pass_connection(event);
     }
 }
 
@@ -55,8 +66,7 @@ int guard_start(void *unused)
 {
     (void)unused;
     provider = status_begin_guard();
-    guard_info.class_mask[0] =
-        provider != NULL ? MYSQL_AUDIT_TABLE_CLASSMASK | MYSQL_AUDIT_GENERAL_CLASSMASK : NO_EVENTS;
+    guard_info.class_mask[0] = provider != NULL ? EVENTS : NO_EVENTS;
     return 0;
 }
 

@@ -2,6 +2,7 @@
 #include "plugin/provider/client/guard.h"
 
 #include "plugin/provider/client/context.h"
+#include "plugin/provider/client/held_tables.h"
 #include "plugin/provider/ddl/origin/replace.h"
 #include "plugin/provider/ddl/origin/table_fence.h"
 #include "plugin/provider/ddl/table_facts.h"
@@ -191,12 +192,27 @@ static bool meets_online_copy(struct ls_provider *p, const char *db, const char 
            frm.has_innodb_partitions;
 }
 
+/* The server also locks tables of its own in that statement, and releases them at once. */
+static void note_held(const char *db, const char *table, unsigned long long query_id)
+{
+    if (!ls_server_holds_table_locks() || ls_server_can_close_connection() ||
+        strcmp(db, "mysql") == 0 || !ls_guarded_session_is_client("")) {
+        return;
+    }
+    const struct statement s = read_statement();
+    if (ls_lexer_is(&s.head.at_verb, "LOCK")) {
+        ls_held_tables_add(query_id, db, table);
+    }
+    free(s.memory);
+}
+
 static void locks(const char *user, const char *db, const char *table, bool writes,
                   unsigned long long query_id)
 {
     struct ls_provider *p = atomic_load(&served);
     const bool creates = ls_session_creates_table();
 
+    note_held(db, table, query_id);
     if (p == NULL || (!writes && !creates) || !ls_guarded_session_is_client(user) ||
         ls_server_is_killed()) {
         return;
@@ -287,6 +303,7 @@ static void fails(void)
 
 static void has_executed(unsigned long long query_id, const char *text, size_t len)
 {
+    ls_held_tables_forget_unlocked();
     if (query_id == writing.query_id) {
         writing = (struct writing){0};
     } else if (writing.query_id != 0) {
@@ -303,8 +320,8 @@ static void ends(void)
 
 const struct lockstep_guard *lockstep_guard_v1(void)
 {
-    static const struct lockstep_guard guard = {locks, has_created,  has_dropped, alters,
-                                                fails, has_executed, ends};
+    static const struct lockstep_guard guard = {
+        locks, has_created, has_dropped, alters, fails, has_executed, ends, ls_held_tables_forget};
 
     if (!ls_guard_plugin_is_needed()) {
         return NULL;

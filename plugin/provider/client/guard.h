@@ -8,6 +8,7 @@
  *   other tables would outlast its failure.
  * - It notes a statement that fails while both checks are off, or after its trigger or function has
  *   set a savepoint (mariadb/hooks/failed_statement.h). Its transaction cannot commit.
+ * - It notes the tables of each LOCK TABLES (held_tables.h).
  * - It follows CREATE OR REPLACE TABLE ... SELECT (rule 42), but only after the server's drop. */
 #ifndef LS_PROVIDER_CLIENT_GUARD_H
 #define LS_PROVIDER_CLIENT_GUARD_H

@@ -4,6 +4,7 @@
 #include "plugin/provider/apply/other_engines.h"
 #include "plugin/provider/client/cascade_times.h"
 #include "plugin/provider/client/fragment.h"
+#include "plugin/provider/client/held_tables.h"
 #include "plugin/provider/client/row_keys.h"
 #include "plugin/provider/client/row_settings.h"
 #include "plugin/provider/client/stream_keys.h"
@@ -55,6 +56,7 @@ uint32_t ls_ordering_decide(struct ls_provider *p, struct ls_trx *trx, struct ls
     ls_locking_reads_add_keys(trx, flags);
     ls_stream_keys_add(p, trx, w, (flags & LS_WS_TRX_END) == 0);
     add_table_keys(trx, w, flags);
+    ls_held_tables_add_keys(trx);
     if (trx->append_rc == LS_OK) {
         trx->append_rc = ls_row_settings_add(p, trx, w);
     }

@@ -1,0 +1,178 @@
+/* See held_tables.h. */
+#include "plugin/provider/client/held_tables.h"
+
+#include "plugin/provider/mariadb/server/abi/server.h"
+#include "plugin/provider/order/trx.h"
+
+#include "wsrep/base/alloc.h"
+#include "wsrep/os/thread.h"
+#include "wsrep/writeset/keyset.h"
+#include "wsrep/writeset/writeset.h"
+
+#include <stdatomic.h>
+#include <stdlib.h>
+#include <string.h>
+
+enum { TABLE_DEPTH = 2 };
+
+struct table {
+    struct table *next;
+    char *db, *name;
+    struct ls_hash128 hashes[TABLE_DEPTH + 1]; /* of its key's prefixes, by depth */
+};
+
+struct holder {
+    struct holder *next;
+    unsigned long connection_id;
+    unsigned long long query_id;
+    struct table *tables;
+};
+
+/* A pool of threads moves a connection between statements, so nothing here is thread-local. */
+static ls_mutex lock = LS_MUTEX_STATIC;
+static struct holder *holders;
+static atomic_bool has_holders;
+
+/* Returns the link to its entry, or the end of the list. The lock is held. */
+static struct holder **find(unsigned long connection_id)
+{
+    struct holder **at = &holders;
+
+    while (*at != NULL && (*at)->connection_id != connection_id) {
+        at = &(*at)->next;
+    }
+    return at;
+}
+
+static void free_tables(struct holder *h)
+{
+    while (h->tables != NULL) {
+        struct table *t = h->tables;
+
+        h->tables = t->next;
+        free(t->db);
+        free(t->name);
+        free(t);
+    }
+}
+
+static struct table *make_table(const char *db, const char *table, struct table *next)
+{
+    struct table *t = ls_alloc_raw(sizeof(*t));
+
+    *t = (struct table){.next = next, .db = ls_strdup(db), .name = ls_strdup(table)};
+    t->hashes[0] = ls_key_hash_root();
+    t->hashes[1] = ls_key_hash_next(t->hashes[0], db, strlen(db));
+    t->hashes[TABLE_DEPTH] = ls_key_hash_next(t->hashes[1], table, strlen(table));
+    return t;
+}
+
+void ls_held_tables_add(unsigned long long query_id, const char *db, const char *table)
+{
+    const unsigned long id = ls_server_connection_id();
+
+    ls_mutex_lock(&lock);
+    struct holder **at = find(id);
+    if (*at == NULL) {
+        *at = ls_alloc_raw(sizeof(**at));
+        **at = (struct holder){.connection_id = id};
+    }
+    struct holder *h = *at;
+    if (h->query_id != query_id) {
+        free_tables(h);
+        h->query_id = query_id;
+    }
+    /* The server reports a table once for each of its partitions. */
+    if (h->tables == NULL || strcmp(h->tables->name, table) != 0 ||
+        strcmp(h->tables->db, db) != 0) {
+        h->tables = make_table(db, table, h->tables);
+    }
+    atomic_store(&has_holders, true);
+    ls_mutex_unlock(&lock);
+}
+
+void ls_held_tables_forget(unsigned long connection_id)
+{
+    if (!atomic_load(&has_holders)) {
+        return;
+    }
+    ls_mutex_lock(&lock);
+    struct holder **at = find(connection_id), *h = *at;
+    if (h != NULL) {
+        *at = h->next;
+        free_tables(h);
+        free(h);
+    }
+    atomic_store(&has_holders, holders != NULL);
+    ls_mutex_unlock(&lock);
+}
+
+void ls_held_tables_forget_unlocked(void)
+{
+    if (atomic_load(&has_holders) && !ls_server_holds_table_locks()) {
+        ls_held_tables_forget(ls_server_connection_id());
+    }
+}
+
+/* Calls fn for each table until it returns true, and returns whether it has. */
+static bool has_table(bool (*fn)(void *arg, const struct table *t), void *arg)
+{
+    bool found = false;
+
+    if (!atomic_load(&has_holders)) {
+        return false;
+    }
+    const unsigned long id = ls_server_connection_id();
+    ls_mutex_lock(&lock);
+    const struct holder *h = *find(id);
+    for (const struct table *t = h != NULL ? h->tables : NULL; t != NULL && !found; t = t->next) {
+        found = fn(arg, t);
+    }
+    ls_mutex_unlock(&lock);
+    return found;
+}
+
+static bool is_any(void *arg, const struct table *t)
+{
+    return true;
+}
+
+bool ls_held_tables_exist(void)
+{
+    return has_table(is_any, NULL);
+}
+
+static bool add_key(void *trx, const struct table *t)
+{
+    const struct ls_piece parts[TABLE_DEPTH] = {{t->db, strlen(t->db)}, {t->name, strlen(t->name)}};
+
+    ls_trx_add_key(trx, parts, TABLE_DEPTH, LS_KEY_EXCLUSIVE, parts);
+    return false;
+}
+
+void ls_held_tables_add_keys(struct ls_trx *trx)
+{
+    (void)has_table(add_key, trx);
+}
+
+static bool has_prefix(void *arg, const struct table *t)
+{
+    const struct ls_ws_key *key = arg;
+
+    return memcmp(&key->hash, &t->hashes[key->depth], sizeof(key->hash)) == 0;
+}
+
+bool ls_held_tables_are_needed_by(const struct ls_ws_view *view)
+{
+    for (uint32_t i = 0; i < view->key_count; i++) {
+        struct ls_ws_key key;
+
+        ls_ws_view_key(view, i, &key);
+        if ((key.depth == TABLE_DEPTH ||
+             (key.depth < TABLE_DEPTH && key.type == LS_KEY_EXCLUSIVE)) &&
+            has_table(has_prefix, &key)) {
+            return true;
+        }
+    }
+    return false;
+}
