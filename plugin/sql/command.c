@@ -64,6 +64,44 @@ bool ls_command_takes_settings(const struct ls_statement *st)
            (st->verb == LS_VERB_CREATE && st->target == LS_ON_SEQUENCE);
 }
 
+bool ls_command_recreates(const struct ls_statement *st)
+{
+    return st->verb == LS_VERB_OPTIMIZE || st->verb == LS_VERB_TRUNCATE;
+}
+
+/* Moves to the pattern, if it stands before the query. */
+static bool seek_in_definition(struct ls_lexer *s, const char *pattern)
+{
+    while (s->size > 0 && !ls_lexer_is(s, "SELECT")) {
+        if (ls_lexer_skip(s, pattern)) {
+            return true;
+        }
+        ls_lexer_next(s);
+    }
+    return false;
+}
+
+bool ls_command_defines_fulltext(const struct ls_statement *st)
+{
+    struct ls_lexer s = st->body;
+
+    return seek_in_definition(&s, "FULLTEXT");
+}
+
+/* The name of its index also names a foreign key. */
+bool ls_command_may_name_foreign_key(const struct ls_statement *st)
+{
+    struct ls_lexer s = st->body;
+
+    while (seek_in_definition(&s, "FOREIGN KEY")) {
+        if (!ls_lexer_is(&s, "(")) {
+            return true;
+        }
+    }
+    s = st->body;
+    return seek_in_definition(&s, "CONSTRAINT") && seek_in_definition(&s, "REFERENCES");
+}
+
 /* The last clause of a kind counts. */
 static bool has_last(struct ls_lexer s, const char *clause, const char *values)
 {

@@ -12,6 +12,13 @@ enum ls_command ls_command_of(const struct ls_statement *st);
 /* Whether the result of the statement can depend on session variables that the server does not
  * replicate. ENABLE KEYS and DISABLE KEYS, which a dump sends under LOCK TABLES, do not. */
 bool ls_command_takes_settings(const struct ls_statement *st);
+/* Whether it makes a table anew from its stored definition. A full-text index then gets the stop
+ * words of the session. */
+bool ls_command_recreates(const struct ls_statement *st);
+
+/* These two read a CREATE TABLE up to its SELECT. */
+bool ls_command_defines_fulltext(const struct ls_statement *st);
+bool ls_command_may_name_foreign_key(const struct ls_statement *st);
 
 /* Whether the server may carry it out by a copy that lets writers in. False for an ALTER TABLE that
  * names a lock or an algorithm which excludes that, or that manages partitions. */

@@ -35,6 +35,11 @@
 
 static const char unkeyed[] = CANNOT
     "CREATE TABLE ... SELECT for a table that is partitioned or not in InnoDB. " IN_TWO_STEPS;
+static const char with_fulltext[] =
+    CANNOT "the stop words of a CREATE TABLE ... SELECT with a FULLTEXT index. " IN_TWO_STEPS;
+static const char with_constraint[] =
+    CANNOT "CREATE TABLE ... SELECT with a named foreign key, whose name another node may take "
+           "meanwhile. " IN_TWO_STEPS;
 static const char writes_others[] =
     CANNOT "a CREATE TABLE ... SELECT that locks another table for writing. " IN_TWO_STEPS;
 static const char fenced[] = "Refused, and no node has changed. lockstepctl alter is copying the "
@@ -164,6 +169,22 @@ static bool asks_for_unkeyed(const struct statement *s)
     return is_other || ls_lexer_is(&at, "PARTITION BY");
 }
 
+/* At the first lock, which is before the table exists unless the query reads none. */
+static void check_definition(void)
+{
+    const struct statement s = read_statement();
+    struct ls_lexer at = s.head.body;
+
+    if (!s.head.temporary && ls_lexer_seek(&at, "SELECT|VALUES")) {
+        if (ls_command_defines_fulltext(&s.head)) {
+            ls_guarded_session_stop(with_fulltext);
+        } else if (ls_command_may_name_foreign_key(&s.head)) {
+            ls_guarded_session_stop(with_constraint);
+        }
+    }
+    free(s.memory);
+}
+
 /* The tables of the SELECT are locked before the old table is dropped. So a replacement that would
  * be refused later can keep it. */
 static void check_replacement(struct ls_provider *p)
@@ -219,6 +240,9 @@ static void locks(const char *user, const char *db, const char *table, bool writ
     }
     if (creates) {
         check_replacement(p);
+    }
+    if (creates && !ls_server_is_killed()) {
+        check_definition();
     }
     if (!writes || ls_server_is_killed()) {
         return;

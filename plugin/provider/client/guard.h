@@ -5,7 +5,8 @@
  *   TABLES ... WRITE, FOR UPDATE, and a trigger that would not have written.
  * - It refuses the writes of mariadb/server/checks/lock_faults.h.
  * - It refuses a CREATE TABLE ... SELECT that the server would not replicate, or whose writes to
- *   other tables would outlast its failure.
+ *   other tables would outlast its failure. So it does with a full-text index, whose stop words it
+ *   cannot send, and with a foreign key's name, for which no applier could wait.
  * - It notes a statement that fails while both checks are off, or after its trigger or function has
  *   set a savepoint (mariadb/hooks/failed_statement.h). Its transaction cannot commit.
  * - It notes the tables of each LOCK TABLES (held_tables.h).

@@ -78,3 +78,24 @@ expect "one with equal copies is" run 1 "ALTER TABLE own ENGINE=InnoDB; UPDATE o
 expect "a default that differs between nodes is refused" is_refused 1 "ALTER TABLE own ADD u CHAR(36) DEFAULT (UUID())" "UUID"
 
 expect "both nodes have stayed" everywhere 2 "SELECT id FROM own"
+
+# ---- stop words ----
+finds_who="SELECT COUNT(*) FROM texts WHERE MATCH (s) AGAINST ('who' IN BOOLEAN MODE)"
+must run 1 "CREATE TABLE texts (id INT PRIMARY KEY, s TEXT, FULLTEXT (s)); INSERT INTO texts VALUES (1, 'who')"
+must run 1 "SET innodb_ft_enable_stopword = OFF; OPTIMIZE TABLE texts" >/dev/null
+expect "OPTIMIZE takes the session's stop words everywhere" everywhere 1 "$finds_who"
+must run 1 "TRUNCATE texts; SET innodb_ft_enable_stopword = OFF; TRUNCATE texts; INSERT INTO texts VALUES (1, 'who')"
+expect "and so does TRUNCATE" everywhere 1 "$finds_who"
+expect "under LOCK TABLES they are unknown" is_refused 1 "LOCK TABLES texts WRITE; TRUNCATE texts" "UNLOCK TABLES first"
+expect "which concerns no other table" run 1 "LOCK TABLES days WRITE; TRUNCATE days"
+expect "CREATE TABLE ... SELECT cannot have the index" fails 1180 "CREATE TABLE found (FULLTEXT (s)) SELECT * FROM texts"
+expect "and no node has the table" everywhere 0 "$(tables found)"
+expect "nor can a replacement" fails 1180 "CREATE OR REPLACE TABLE days (FULLTEXT (s)) SELECT * FROM texts"
+expect "which leaves the old table" everywhere 1 "$(tables days)"
+expect "two steps work" run 1 "CREATE TABLE found LIKE texts; INSERT INTO found SELECT * FROM texts"
+
+# ---- a constraint's name, which an applier could not wait for ----
+expect "CREATE TABLE ... SELECT cannot name a foreign key" fails 1180 "CREATE TABLE child (CONSTRAINT up FOREIGN KEY (id) REFERENCES k (id)) SELECT id FROM k"
+expect "also without a table to read" fails 1180 "CREATE TABLE child (id INT, FOREIGN KEY up (id) REFERENCES k (id)) SELECT 1 id"
+expect "two steps can" run 1 "CREATE TABLE child (id INT, CONSTRAINT up FOREIGN KEY (id) REFERENCES k (id)); INSERT INTO child SELECT id FROM k"
+expect "on all nodes" everywhere 1 "SELECT id FROM child"

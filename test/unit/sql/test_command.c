@@ -41,6 +41,30 @@ static void commands_and_their_settings(void **state)
     }
 }
 
+static void definitions_before_a_query(void **state)
+{
+    static const struct {
+        const char *text;
+        bool has_fulltext, names_key;
+    } cases[] = {
+        {"CREATE TABLE t (s TEXT, FULLTEXT KEY f (s)) SELECT 'a' s", true, false},
+        {"CREATE TABLE t (`fulltext` INT COMMENT 'fulltext') SELECT 1", false, false},
+        {"CREATE TABLE t SELECT m.fulltext, m.constraint, m.references FROM m", false, false},
+        {"CREATE TABLE t (CONSTRAINT k FOREIGN KEY (n) REFERENCES p (n)) SELECT 1 n", false, true},
+        {"CREATE TABLE t (n INT CONSTRAINT k REFERENCES p (n)) SELECT 1 n", false, true},
+        {"CREATE TABLE t (FOREIGN KEY k (n) REFERENCES p (n)) SELECT 1 n", false, true},
+        {"CREATE TABLE t (FOREIGN KEY (n) REFERENCES p (n)) SELECT 1 n", false, false},
+        {"CREATE TABLE t (CONSTRAINT k CHECK (n > 0)) SELECT 1 n", false, false},
+    };
+
+    for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+        const struct ls_statement st = ls_statement_parse(TEXT(cases[i].text));
+
+        assert_int_equal(ls_command_defines_fulltext(&st), cases[i].has_fulltext);
+        assert_int_equal(ls_command_may_name_foreign_key(&st), cases[i].names_key);
+    }
+}
+
 static bool may_copy_online(const char *text)
 {
     const struct ls_statement st = ls_statement_parse(TEXT(text));
@@ -78,9 +102,9 @@ static void the_own_account(void **state)
 
 int main(void)
 {
-    const struct CMUnitTest tests[] = {cmocka_unit_test(commands_and_their_settings),
-                                       cmocka_unit_test(online_copies),
-                                       cmocka_unit_test(the_own_account)};
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(commands_and_their_settings), cmocka_unit_test(definitions_before_a_query),
+        cmocka_unit_test(online_copies), cmocka_unit_test(the_own_account)};
 
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

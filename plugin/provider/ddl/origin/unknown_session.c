@@ -39,6 +39,20 @@ static bool may_copy_partitions_online(const struct ls_statement *st, const wsre
            ls_frm_read(n.db, n.table, 0, &frm) && frm.has_innodb_partitions;
 }
 
+static bool has_fulltext_index(const wsrep_key_t *keys, size_t count)
+{
+    for (size_t i = 0; i < count; i++) {
+        struct ls_table_name n;
+        struct ls_frm frm;
+
+        if (ls_refuse_name_of(&keys[i], &n) && ls_frm_read(n.db, n.table, 0, &frm) &&
+            (frm.traits & LS_TRAIT_FULLTEXT) != 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static const char *find_reason(const struct ls_public_session *s, const struct ls_rewrite_query *q,
                                const wsrep_key_t *keys, size_t count, bool has_printed_model)
 {
@@ -53,7 +67,9 @@ static const char *find_reason(const struct ls_public_session *s, const struct l
     if (ls_command_sets_own_password(&st) && q->session.user[0] == '\0') {
         return "cannot tell the other nodes whose password that is. Use SET PASSWORD FOR";
     }
-    if (ls_command_takes_settings(&st) && ls_server_holds_table_locks()) {
+    if (ls_server_holds_table_locks() &&
+        (ls_command_takes_settings(&st) ||
+         (ls_command_recreates(&st) && has_fulltext_index(keys, count)))) {
         return "cannot read the settings of a session that holds LOCK TABLES. UNLOCK TABLES first";
     }
     if (ls_command_takes_settings(&st) && ls_command_changes_parsing(&st) && !has_printed_model) {

@@ -150,7 +150,7 @@ static void query(const struct ls_statement *st, const wsrep_key_t *keys, size_t
         (st->verb == LS_VERB_DROP && st->target == LS_ON_SEQUENCE)) {
         find_temporary(keys, count);
     }
-    if (ls_command_takes_settings(st) || st->target == LS_ON_DATABASE) {
+    if (ls_command_takes_settings(st) || ls_command_recreates(st) || st->target == LS_ON_DATABASE) {
         struct ls_edit text = {0};
 
         ls_edit_append(&text, variables, strlen(variables));
