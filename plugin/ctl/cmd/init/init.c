@@ -2,6 +2,7 @@
  *
  * The option file bootstraps until the last step has removed that line, and `invite` refuses until
  * then. So a repeated command bootstraps only a cluster that has never had a second member. */
+#include "gcomm/core/engine_policy.h"
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/cluster/admin_login.h"
 #include "plugin/ctl/cluster/cluster.h"
@@ -17,6 +18,7 @@
 #include "plugin/ctl/host/service.h"
 #include "plugin/ctl/host/tls_renewal.h"
 #include "plugin/ctl/os/terminal.h"
+#include "plugin/ctl/schema/other_engines.h"
 #include "sst/state/grastate.h"
 #include "wsrep/base/text.h"
 #include "wsrep/os/file.h"
@@ -110,7 +112,7 @@ static enum ls_rc choose_other_engines(struct ls_ctl_node *n, struct ls_error *e
     const char *value = ls_setup_options.other_engines;
 
     return ls_check_query(
-        value == NULL || ls_ctl_set_provider_option(n, "cluster.other_engines", value), n, err);
+        value == NULL || ls_ctl_set_provider_option(n, LS_OTHER_ENGINES_OPTION, value), n, err);
 }
 
 static enum ls_ctl_exit finish(struct ls_ctl_node *n, const struct ls_setup_member *m)
@@ -233,6 +235,14 @@ static enum ls_ctl_exit repeat(struct ls_ctl_node *n, const struct ls_setup_sett
                            "run 'lockstepctl set cluster.transparent=yes'",
                            cluster);
     }
+    const char *wanted = ls_setup_options.other_engines;
+    const char *in_force = ls_ctl_status(n, "lockstep_other_engines");
+    if (wanted != NULL && ls_engine_policy_parse(wanted) != ls_engine_policy_parse(in_force)) {
+        return ls_ctl_fail(LS_CTL_REFUSED,
+                           "Cluster %s exists, with cluster.other_engines=%s. Nothing was changed: "
+                           "run 'lockstepctl set cluster.other_engines=%s'",
+                           cluster, in_force, wanted);
+    }
     ls_ctl_say(LS_CTL_GOOD, "%s is a node of cluster %s already. Nothing was changed.", m->name,
                cluster);
     ls_setup_print_result(m, ls_setup_settings_path(), false);
@@ -252,6 +262,7 @@ static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
                            cluster, LS_SETUP_NAME_SIZE - 1);
     }
 
+    LS_TRY(ls_other_engines_check_option(ls_setup_options.other_engines));
     LS_TRY(ls_setup_need_voter("The first node"));
     LS_TRY(ls_setup_begin());
     if (ls_setup_settings_read(&s, &err) != LS_OK) {

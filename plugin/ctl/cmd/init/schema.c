@@ -102,9 +102,6 @@ static bool has_engine_choice(void)
 
 enum ls_ctl_exit ls_setup_schema_check(struct ls_ctl_node *n)
 {
-    if (ls_other_engines_check_option(ls_setup_options.other_engines) != LS_CTL_OK) {
-        return LS_CTL_USAGE;
-    }
     if (n->mysql == NULL) {
         if (ls_setup_options.fix_schema) {
             return ls_ctl_fail(LS_CTL_REFUSED, "--fix-schema needs the server: start it first. "

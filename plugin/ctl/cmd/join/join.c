@@ -426,6 +426,11 @@ static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
                            "A node that joins follows its cluster. Omit --transparent, and run "
                            "'lockstepctl set cluster.transparent=yes' if it is off there");
     }
+    if (ls_setup_options.other_engines != NULL) {
+        return ls_ctl_fail(LS_CTL_USAGE,
+                           "A node that joins follows its cluster. Omit --other-engines, and use "
+                           "'lockstepctl set cluster.other_engines=VALUE' there");
+    }
     if (arguments->count > 0 && read_invitation(arguments, &in, &err) != LS_OK) {
         return ls_ctl_fail(LS_CTL_USAGE, "%s", err.text);
     }
