@@ -288,7 +288,15 @@ void ls_server_close_connection(void)
 {
     void *connection = ls_server_connection();
 
-    if (connection != NULL && ls_symbols.close_connection != NULL) {
+    if (connection == NULL || ls_symbols.close_connection == NULL) {
+        return;
+    }
+    /* During init_connect the server has hidden the socket, and would crash. An error ends the
+     * login there. */
+    if (ls_symbols.client_state != NULL &&
+        strcmp(ls_symbols.client_state(connection), "none") == 0) {
+        ls_server_interrupt(connection);
+    } else {
         ls_symbols.close_connection(connection, LS_ER_CONNECTION_KILLED);
     }
 }

@@ -48,7 +48,8 @@ bool ls_outsiders_include_me(void)
     void *connection = ls_server_connection();
 
     if (connection == NULL || ls_symbols.client_state == NULL || ls_symbols.command == NULL ||
-        !is_unjoined(connection)) {
+        !is_unjoined(connection) ||
+        (ls_symbols.is_local != NULL && !ls_symbols.is_local(connection))) {
         return false;
     }
     const int command = ls_symbols.command(connection);

@@ -6,7 +6,8 @@
 
 #include <stdbool.h>
 
-/* Whether this thread's connection is such a one. It is cheap enough for each row. */
+/* Whether this thread's connection is such a one. False during a TOI statement, which the server
+ * does replicate from init_connect. It is cheap enough for each row. */
 bool ls_outsiders_include_me(void);
 /* Returns true, and sets the client's error, if such a connection is about to change a row of a
  * permanent table through this handler. The hook must then fail as for row_faults.h. */
