@@ -2,6 +2,7 @@
  * for which that matters (table_facts.h). */
 #include "plugin/provider/ddl/origin/divergence.h"
 
+#include "plugin/provider/ddl/origin/emptying.h"
 #include "plugin/provider/ddl/table_facts.h"
 #include "plugin/provider/mariadb/formats/rewrite.h"
 #include "plugin/provider/mariadb/server/abi/server.h"
@@ -229,6 +230,16 @@ static bool meets_stray_file(const struct ls_sql_text *text, const wsrep_key_t *
     return ls_statement_replaces_database(text->at, text->len) && ls_stray_file_find(n.db, file);
 }
 
+/* Whether a dump creates a table that it has just dropped. A refusal would leave none. */
+static bool reloads_table(const struct ls_sql_text *text, const wsrep_key_t *keys, size_t count)
+{
+    struct ls_table_name n = {0};
+
+    return count > 0 && ls_statement_parse(text).verb == LS_VERB_CREATE &&
+           ls_server_skips_unique_checks() && ls_refuse_name_of(&keys[0], &n) &&
+           ls_emptying_has_dropped(&n);
+}
+
 static enum ls_unsafety examine(const struct ls_sql_text *text, const wsrep_key_t *keys,
                                 size_t count, enum ls_patience patience,
                                 struct ls_unsafe_finding *out)
@@ -245,7 +256,7 @@ static enum ls_unsafety examine(const struct ls_sql_text *text, const wsrep_key_
                  "change the login. Name the account, or use SET PASSWORD");
         return LS_UNSAFE;
     }
-    if (ls_sql_adds_partitions_itself(text)) {
+    if (ls_sql_adds_partitions_itself(text) && !reloads_table(text, keys, count)) {
         snprintf(reason, LS_UNSAFE_REASON_SIZE, LS_SQL_AUTOMATIC_PARTITIONS);
         return LS_UNSAFE;
     }

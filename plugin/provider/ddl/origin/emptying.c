@@ -95,7 +95,7 @@ static bool check(const struct ls_statement *st, const wsrep_key_t *keys, size_t
     if (st->verb == LS_VERB_CREATE && count > 1) {
         count = 1; /* the others are its model and its parents */
     }
-    for (size_t i = 0; i < count; i++) {
+    for (size_t i = 0; i < count && ls_engine_choice_refuses_writes(); i++) {
         (void)ls_refuse_name_of(&keys[i], &n);
         if (is_refused(st, &n)) {
             ls_local_write_word(n.db, n.table, LS_LOCAL_WRITE_EMPTYING, text);
@@ -118,7 +118,7 @@ bool ls_emptying_refuses(const wsrep_key_t *keys, size_t count, wsrep_buf_t even
 {
     struct ls_rewrite_query query;
 
-    if (!ls_engine_choice_refuses_writes() || ls_statement_session_follows_primary() ||
+    if (ls_statement_session_follows_primary() ||
         !ls_rewrite_read(events.ptr, events.len, &query)) {
         return false;
     }

@@ -11,7 +11,7 @@
 bool ls_emptying_refuses(const wsrep_key_t *keys, size_t count, wsrep_buf_t events);
 
 /* Whether the connection has dropped a table of this name, or its database. Its new table is then
- * converted, because a refusal would leave none. */
+ * converted, and a dump's keeps its AUTO partitions, because a refusal would leave none. */
 bool ls_emptying_has_dropped(const struct ls_table_name *t);
 
 #endif
