@@ -17,6 +17,7 @@
 /* The server's own values of the global variables that have an origin's now. */
 static ls_mutex adopting = LS_MUTEX_STATIC;
 static struct ls_variable_values displaced;
+static struct ls_variable_values adopted; /* what they were set to */
 static unsigned adopters;
 static _Thread_local bool has_adopted;
 
@@ -156,11 +157,27 @@ bool ls_variables_read(enum ls_variable_scope scope, unsigned kinds, struct ls_v
     return true;
 }
 
+/* Reads the values in force. One that is no longer the adopted one was set by a client, and so is
+ * the server's own. Call it with the mutex. */
+static bool read_present_globals(struct ls_variable_values *out)
+{
+    const bool ok = ls_variables_read(LS_VARIABLES_GLOBAL, LS_SETTINGS_OF_SERVER, out);
+
+    for (size_t i = 0; i < LS_SETTINGS_MAX; i++) {
+        if (displaced.of[i] != NULL && out->of[i] != NULL &&
+            strcmp(out->of[i], adopted.of[i]) != 0) {
+            set(&displaced.of[i], out->of[i], strlen(out->of[i]));
+            set(&adopted.of[i], out->of[i], strlen(out->of[i]));
+        }
+    }
+    return ok;
+}
+
 /* Reads the values that this server has by itself, whatever an applier has adopted. */
 static bool read_own_globals(struct ls_variable_values *out)
 {
     ls_mutex_lock(&adopting);
-    const bool ok = ls_variables_read(LS_VARIABLES_GLOBAL, LS_SETTINGS_OF_SERVER, out);
+    const bool ok = read_present_globals(out);
     for (size_t i = 0; i < LS_SETTINGS_MAX; i++) {
         if (displaced.of[i] != NULL) {
             set(&out->of[i], displaced.of[i], strlen(displaced.of[i]));
@@ -207,19 +224,30 @@ static bool set_global(const struct ls_variable *v, const char *value)
     return error == 0;
 }
 
+/* As this server prints it. */
+static void note_adopted(size_t i, const char *wanted)
+{
+    struct ls_variable_values now = {0};
+
+    (void)ls_variables_read(LS_VARIABLES_GLOBAL, LS_SETTINGS_OF_SERVER, &now);
+    const char *value = now.of[i] != NULL ? now.of[i] : wanted;
+    set(&adopted.of[i], value, strlen(value));
+    ls_variable_values_free(&now);
+}
+
 void ls_variables_adopt(struct ls_piece record)
 {
     const struct ls_variables *all = ls_variables_list();
     struct ls_variable_values now = {0};
 
     ls_mutex_lock(&adopting);
-    (void)ls_variables_read(LS_VARIABLES_GLOBAL, LS_SETTINGS_OF_SERVER, &now);
+    (void)read_present_globals(&now);
     for (size_t i = 0; i < all->count; i++) {
         const char *wanted = now.of[i] != NULL ? ls_settings_value(record, &all->list[i]) : NULL;
 
-        if (wanted != NULL && strcmp(wanted, now.of[i]) != 0 && set_global(&all->list[i], wanted) &&
-            displaced.of[i] == NULL) {
-            displaced.of[i] = ls_strdup(now.of[i]);
+        if (wanted != NULL && strcmp(wanted, now.of[i]) != 0 && set_global(&all->list[i], wanted)) {
+            note_adopted(i, wanted);
+            displaced.of[i] = displaced.of[i] != NULL ? displaced.of[i] : ls_strdup(now.of[i]);
         }
         if (displaced.of[i] != NULL && !has_adopted) {
             has_adopted = true;
@@ -240,12 +268,17 @@ void ls_variables_restore(void)
     has_adopted = false;
     ls_mutex_lock(&adopting);
     if (--adopters == 0) {
+        struct ls_variable_values now = {0};
+
+        (void)read_present_globals(&now);
+        ls_variable_values_free(&now);
         for (size_t i = 0; i < all->count; i++) {
-            if (displaced.of[i] != NULL) {
+            if (displaced.of[i] != NULL && strcmp(displaced.of[i], adopted.of[i]) != 0) {
                 (void)set_global(&all->list[i], displaced.of[i]);
             }
         }
         ls_variable_values_free(&displaced);
+        ls_variable_values_free(&adopted);
     }
     ls_mutex_unlock(&adopting);
 }
