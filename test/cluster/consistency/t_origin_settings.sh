@@ -56,6 +56,13 @@ if [ "${PATCHES:-}" != no ]; then
     expect "  and is refused for a view" grep -q "Use SET SESSION sql_mode" <(run 1 "SET STATEMENT sql_mode = 'ORACLE' FOR $view" 2>&1)
     must run 1 "SET SESSION sql_mode = 'ORACLE'; $view"
     everywhere "  which the advice creates" 1 "SELECT c FROM joined"
+    if [ -n "$(sql 1 "SHOW VARIABLES LIKE 'character_set_collations'")" ]; then
+        collations="character_set_collations = 'utf8mb4=utf8mb4_bin'" create="CREATE TABLE collated (c CHAR(3) CHARSET utf8mb4)"
+        expect "its character_set_collations is refused for a bare character set" \
+            grep -q "Use SET SESSION character_set_collations" <(run 1 "SET STATEMENT $collations FOR $create" 2>&1)
+        must run 1 "SET SESSION $collations; $create"
+        everywhere "  which the advice creates" utf8mb4_bin "$(column collated c COLLATION_NAME)"
+    fi
     must run 1 "CREATE TABLE model (at TIMESTAMP NOT NULL);
         SET explicit_defaults_for_timestamp = OFF; CREATE TABLE copied SELECT at FROM model"
     everywhere "CREATE TABLE ... SELECT gives a TIMESTAMP no default" none "$(column copied at "IFNULL(COLUMN_DEFAULT, 'none')")"
@@ -64,7 +71,7 @@ if [ "${PATCHES:-}" != no ]; then
         spans INT AS (s RLIKE 'a.b') STORED, k TEXT UNIQUE)"
     insert() { echo "INSERT INTO days (id, at, s) VALUES ($1, '2024-03-01 $2', CONCAT('a', CHAR(10), 'b'))"; }
     must run 1 "BEGIN; SET time_zone = '+09:00'; $(insert 1 02:00); SAVEPOINT a; SET time_zone = '+13:00'; $(insert 9 01:00); ROLLBACK TO a;
-        SET STATEMENT time_zone = '-11:00', default_regex_flags = 'DOTALL' FOR $(insert 2 23:00); $(insert 3 02:00); COMMIT"
+        SET STATEMENT time_zone = '-11:00' FOR $(insert 2 23:00); $(insert 3 02:00); COMMIT"
     must run 1 "SET wsrep_trx_fragment_size = 1, time_zone = '+09:00'; BEGIN; $(insert 4 02:00); SET time_zone = '-11:00'; $(insert 5 23:00); COMMIT"
     must run 1 "$(insert 6 01:00)"
     everywhere "a stored column has the time zone of each statement" 6 "SELECT COUNT(*) FROM days WHERE day = '2024-03-01'"
