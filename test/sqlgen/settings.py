@@ -143,7 +143,8 @@ def episode(rng: random.Random, number: int) -> Iterator[Step]:
         return Step(by, sql, family, wait=True)
 
     def set_global(value: str) -> Iterator[Step]:
-        """Nothing orders a SET GLOBAL against the DDL that its node is applying."""
+        """Nothing orders a SET GLOBAL against its node's DDL. A comparison waits also for a slow statement."""
+        yield Step(0, "", "frame", wait=True, fault=f"compare {number}")
         yield step("SET STATEMENT wsrep_sync_wait = 15 FOR SELECT 1 FROM stop", "frame", node)
         yield step(f"SET GLOBAL {name} = {value}", "global", node)
 
