@@ -26,6 +26,8 @@ SCHEMA = [
     "INSERT INTO keyless VALUES (1), (2)",
     "CREATE TABLE jobs (id INT PRIMARY KEY, done INT)",
     "INSERT INTO jobs VALUES (1, 1), (2, 0), (3, 0)",
+    "CREATE TABLE spread (id INT PRIMARY KEY, done INT) PARTITION BY HASH (id) PARTITIONS 3",
+    "INSERT INTO spread SELECT seq, seq <> 5 FROM seq_1_to_9",
     "CREATE TABLE copies (id INT)",
     "CREATE SEQUENCE s",
     "CREATE FUNCTION take(n INT) RETURNS INT BEGIN DECLARE x INT; SELECT id INTO x FROM rooms WHERE id = n FOR UPDATE; "
@@ -69,6 +71,10 @@ PAIRS = [
     ("SELECT id FROM keyless WHERE id = 1 FOR UPDATE", "SELECT id FROM keyless WHERE id = 1 FOR UPDATE", True),
     ("SELECT id FROM jobs WHERE done = 0 LIMIT 1 FOR UPDATE SKIP LOCKED",
      "SELECT id FROM jobs WHERE done = 0 AND id > 2 LIMIT 1 FOR UPDATE SKIP LOCKED", False),
+    # An ordered scan has read ahead in the other partitions when it rejects a row.
+    *((f"SELECT id FROM spread WHERE done = 0 ORDER BY id {order} LIMIT 1 FOR UPDATE",
+       f"SELECT id FROM spread WHERE id = {row} FOR UPDATE", row == 5)
+      for order, passed in (("ASC", 2), ("DESC", 8)) for row in (5, passed)),
     (room(1), "SELECT v FROM rooms WHERE id = 1", False),
     (room(1), "DO peek(1)", False),
     ("SELECT NEXTVAL(s)", "SELECT NEXTVAL(s)", False),

@@ -5,7 +5,9 @@
  * read only if its text has FOR UPDATE.
  *
  * The server calls unlock_row for a row that fails its condition. Such a row is left out, although
- * InnoDB may keep its lock: two workers of a queue pass over the same finished jobs.
+ * InnoDB may keep its lock: two workers of a queue pass over the same finished jobs. The call means
+ * that handler's last row, which need not be the table's: a merge of partitions or indexes reads
+ * ahead with several handlers.
  *
  * A row's name is its primary key as position() copies it, which is the same on all nodes. */
 #include "plugin/provider/mariadb/hooks/locking_reads.h"
@@ -25,7 +27,8 @@
 
 #include <string.h>
 
-#define TABLES_MAX 64 /* a join has at most 61 */
+#define TABLES_MAX 64   /* a join has at most 61 */
+#define PENDING_MAX 128 /* a further row is claimed at once */
 #define POSITION_MAX 4096
 #define NO_TRANSACTION UINT64_MAX
 
@@ -54,14 +57,20 @@ struct table {
     unsigned locks; /* by external_lock; 0 under LOCK TABLES */
     enum { UNKNOWN, LOCKING, PLAIN } reads;
     enum { UNDESCRIBED, CLAIMED, EXEMPT } kind;
-    bool is_pending; /* `row` was read, and the server may still reject it */
-    struct ls_row_lock row;
+    struct ls_row_lock row; /* what its rows have in common */
+};
+
+/* The last row that a handler has read, while the server may still reject it. */
+struct pending {
+    const void *handler, *top;
+    uint64_t row_hash, moment;
 };
 
 static _Thread_local struct {
-    unsigned count;
+    unsigned count, pending_count;
     bool is_reading; /* InnoDB calls some of these functions from others */
     struct table tables[TABLES_MAX];
+    struct pending pending[PENDING_MAX];
 } own;
 
 /* ---- the statement's tables ---- */
@@ -88,16 +97,34 @@ static struct table *find_table(const void *handler)
     return NULL;
 }
 
-static void flush(struct table *t)
+static void claim(const struct table *t, const struct pending *read)
 {
-    if (t->is_pending && t->trx_id == present_transaction()) {
-        ls_row_claims_add(t->trx_id, &t->row);
+    struct ls_row_lock row = t->row;
+
+    row.is_read = true;
+    row.row_hash = read->row_hash;
+    row.moment = read->moment;
+    if (t->trx_id == present_transaction()) {
+        ls_row_claims_add(t->trx_id, &row);
     }
-    t->is_pending = false;
+}
+
+/* Claims the pending row of one of the table's handlers. NULL: those of all. */
+static void flush(const struct table *t, const void *handler)
+{
+    for (unsigned i = own.pending_count; i-- > 0;) {
+        struct pending *read = &own.pending[i];
+
+        if (read->top == t->top && (handler == NULL || read->handler == handler)) {
+            claim(t, read);
+            *read = own.pending[--own.pending_count];
+        }
+    }
 }
 
 static void remove_table(struct table *t)
 {
+    flush(t, NULL);
     *t = own.tables[--own.count];
 }
 
@@ -170,9 +197,9 @@ static int lock(void *handler, void *connection, int type)
         struct table *t = find_table(handler);
 
         if (t != NULL && t->locks <= 1) {
-            flush(t);
             remove_table(t);
         } else if (t != NULL) {
+            flush(t, handler); /* a clone is freed next */
             t->locks--;
         }
     } else if (type == LS_F_WRLCK || own.count > 0) {
@@ -199,7 +226,7 @@ static int begin_statement(void *handler, void *connection, int type)
     forget_others(trx_id);
     struct table *t = find_table(handler);
     if (t != NULL) {
-        flush(t);
+        flush(t, NULL);
         t->reads = writes ? UNKNOWN : PLAIN;
     } else if (writes && trx_id != NO_TRANSACTION) {
         add_table(handler, trx_id, 0);
@@ -239,7 +266,7 @@ static struct table *begin_read(void *handler)
     if (t == NULL || t->reads != LOCKING) {
         return NULL;
     }
-    flush(t);
+    flush(t, handler);
     own.is_reading = true;
     return t;
 }
@@ -255,20 +282,24 @@ static int end_read(const struct table *begun, void *handler, const uint8_t *row
 
     own.is_reading = false;
     if (error == 0 && t != NULL && describe(t)) {
-        t->row.is_read = true;
-        t->row.moment = ls_row_claims_moment();
         t->row.has_row_hash = t->row.has_row_hash && hash_row(handler, row, &t->row);
-        t->is_pending = true;
+        const struct pending read = {handler, t->top, t->row.row_hash, ls_row_claims_moment()};
+
+        if (own.pending_count < PENDING_MAX) {
+            own.pending[own.pending_count++] = read;
+        } else {
+            claim(t, &read);
+        }
     }
     return error;
 }
 
 static void unlock_row(void *handler)
 {
-    struct table *t = find_table(handler);
-
-    if (t != NULL) {
-        t->is_pending = false;
+    for (unsigned i = own.pending_count; i-- > 0;) {
+        if (own.pending[i].handler == handler) {
+            own.pending[i] = own.pending[--own.pending_count];
+        }
     }
     usual.unlock_row(handler);
 }
@@ -372,7 +403,7 @@ static int next_of_scan(void *handler, uint8_t *row)
 void ls_locking_reads_flush(void)
 {
     for (unsigned i = 0; i < own.count; i++) {
-        flush(&own.tables[i]);
+        flush(&own.tables[i], NULL);
     }
 }
 
