@@ -91,6 +91,9 @@ sees("SET wsrep_sync_wait = 15", "SELECT 1", "SET wsrep_sync_wait = 0", READ)
 for mode in "READ", "READ LOCAL", "WRITE":
     for start in [], ["SET autocommit = 0"], ["BEGIN"], ["BEGIN", "SELECT 1 FROM t.own"]:
         sees(f"LOCK TABLES t.r {mode}", READ, before=start)
+for mode in "WITH READ LOCK", "FOR EXPORT":
+    for start in [], ["SET autocommit = 0"], ["BEGIN"]:
+        sees(f"FLUSH TABLES t.r {mode}", READ, before=start)
 
 for first in [], ["SET NAMES utf8mb4"], ["SELECT 1"], ["BEGIN"], ["SET autocommit = 0"], ["LOCK TABLES t.r READ"]:
     sees(RESET, *first, READ)

@@ -5,6 +5,7 @@
 #include "plugin/provider/mariadb/hooks/failed_statement.h"
 #include "plugin/provider/mariadb/hooks/generated_ids.h"
 #include "plugin/provider/mariadb/hooks/parsed.h"
+#include "plugin/provider/mariadb/hooks/read_session.h"
 #include "plugin/provider/mariadb/server/abi/connection_fields.h"
 #include "plugin/provider/mariadb/server/abi/server.h"
 #include "plugin/provider/mariadb/server/checks/traceless_write.h"
@@ -30,7 +31,7 @@ static bool has_left_no_trace(void *connection)
     const struct ls_parsed *p = ls_parsed_find(connection);
 
     return p != NULL && ls_parsed_is_outermost(p, connection) &&
-           (ls_session_locks_tables() ||
+           (ls_read_session_takes_locks() ||
             (has_kept_its_settings() && ls_session_write_is_traceless()));
 }
 

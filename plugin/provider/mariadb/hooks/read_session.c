@@ -14,7 +14,9 @@
 #include "plugin/provider/mariadb/server/locks/lock_waits.h"
 #include "plugin/provider/mariadb/server/session/client_socket.h"
 #include "plugin/provider/mariadb/server/session/session.h"
+#include "plugin/provider/mariadb/server/session/statement_session.h"
 #include "plugin/server/constants.h"
+#include "plugin/sql/lexer.h"
 
 #include <stdatomic.h>
 #include <string.h>
@@ -163,6 +165,25 @@ bool ls_read_session_waits(void)
            asks_for(connection, LS_WSREP_SYNC_WAIT_BEFORE_READ);
 }
 
+/* FLUSH TABLES t WITH READ LOCK, or FOR EXPORT, takes its locks as LOCK TABLES does. */
+static bool flushes_and_locks(void)
+{
+    if (!ls_session_may_block_commits() || !ls_statement_session_is_known()) {
+        return false;
+    }
+    const struct ls_sql_text text = ls_statement_session_text();
+    struct ls_lexer s = ls_lexer_begin(&text), again = s;
+    const struct ls_parsed *p = ls_parsed_find(ls_server_connection());
+
+    return p != NULL && p->table != NULL &&
+           (ls_lexer_seek(&s, "FOR EXPORT") || ls_lexer_seek(&again, "WITH READ LOCK"));
+}
+
+bool ls_read_session_takes_locks(void)
+{
+    return ls_session_locks_tables() || flushes_and_locks();
+}
+
 bool ls_read_session_has_current_locks(void)
 {
     return atomic_load(&sees_locks) && ls_server_holds_table_locks();
@@ -210,8 +231,8 @@ int ls_read_session_lock(void *connection)
         return 0;
     }
     if (ls_server_holds_table_locks()) {
-        return ls_session_locks_tables() && ls_read_session_waits() ? check_locks(w, connection)
-                                                                    : 0;
+        return ls_read_session_takes_locks() && ls_read_session_waits() ? check_locks(w, connection)
+                                                                        : 0;
     }
     bool *flag = cleared_flag(connection);
     return flag != NULL ? wait_after_reset(w, connection, flag) : 0;
@@ -246,7 +267,7 @@ void ls_read_session_release(bool has_sent)
     if (flag != NULL && !ls_session_is_in_transaction()) {
         *flag = true;
     }
-    if (atomic_load(&sees_locks) && ls_session_locks_tables() && ls_read_session_waits()) {
+    if (atomic_load(&sees_locks) && ls_read_session_takes_locks() && ls_read_session_waits()) {
         void *left = has_sent ? ls_server_leave_connection() : NULL;
 
         if (!has_sent || left != NULL) {

@@ -18,6 +18,8 @@ bool ls_read_session_needs_no_wait(void);
 bool ls_read_session_waits(void);
 /* Whether its LOCK TABLES has waited. It can read only those tables, and they do not change. */
 bool ls_read_session_has_current_locks(void);
+/* Whether the statement is a LOCK TABLES, or a FLUSH that keeps tables locked in the same way. */
+bool ls_read_session_takes_locks(void);
 
 enum ls_read_wait {
     LS_READ_CURRENT,
