@@ -145,6 +145,13 @@ bool ls_node_abilities_find_unable(struct ls_provider *p, enum ls_ability abilit
     return find_voter(p, ability, 0, false, name);
 }
 
+bool ls_node_abilities_await_report(struct ls_provider *p)
+{
+    char name[LS_NAME_SIZE];
+
+    return find_voter(p, 0, LS_ABILITIES_ALL, true, name); /* no report has that among no bits */
+}
+
 bool ls_node_abilities_meet_consecutive_ids(struct ls_provider *p)
 {
     char name[LS_NAME_SIZE];

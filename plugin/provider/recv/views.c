@@ -33,6 +33,7 @@
 #include "plugin/provider/transfer/joiner.h"
 #include "plugin/provider/transfer/rejoin.h"
 #include "plugin/provider/transparent/event_mutex.h"
+#include "plugin/provider/transparent/id_steps.h"
 #include "plugin/provider/transparent/recv/switch.h"
 
 #include "sst/state/exit_position.h"
@@ -589,6 +590,7 @@ void ls_views_synced(struct ls_provider *p, void *recv_ctx, struct ls_item *item
         ls_views_wake_server(p, recv_ctx);
     }
     ls_transparent_follow(p); /* an SST may have brought all views */
+    ls_transparent_steps_follow(p);
     ls_info("Synchronized with group, ready for connections");
     if (p->server.synced(p->server.app_ctx) != WSREP_CB_SUCCESS) {
         ls_fatal_refused(p, "the state Synced");

@@ -17,6 +17,7 @@
 static ls_mutex lock = LS_MUTEX_STATIC; /* held while the step is changed */
 static bool is_switch_on;
 static atomic_bool may_sync;
+static atomic_bool knows_voters; /* their first reports have come, or are not awaited */
 
 /* `lock` is held. */
 static void follow(struct ls_provider *p, bool has_switched)
@@ -54,7 +55,8 @@ void ls_transparent_steps_follow(struct ls_provider *p)
 
 bool ls_transparent_steps_hold_sync(void)
 {
-    return ls_transparent_is_on() && !ls_generated_ids_see_inserts() && !atomic_load(&may_sync);
+    return ls_transparent_is_on() &&
+           !atomic_load(ls_generated_ids_see_inserts() ? &knows_voters : &may_sync);
 }
 
 /* Sets this node's place among the voters with data, and returns whether it is one. */
@@ -113,9 +115,13 @@ bool ls_transparent_steps_tick(struct ls_provider *p)
         return true;
     }
     deadline_us = deadline_us != 0 ? deadline_us : ls_clock_us() + PATIENCE_US;
-    atomic_store(&may_sync, !is_voter || ls_clock_us() > deadline_us ||
-                                !ls_node_abilities_meet_consecutive_ids(p));
-    return atomic_load(&may_sync);
+    const bool is_able = ls_generated_ids_see_inserts();
+    const bool may =
+        !is_voter || ls_clock_us() > deadline_us ||
+        !(is_able ? ls_node_abilities_await_report(p) : ls_node_abilities_meet_consecutive_ids(p));
+
+    atomic_store(is_able ? &knows_voters : &may_sync, may);
+    return may;
 }
 
 void ls_transparent_steps_hint(void *ctx, uint64_t table)

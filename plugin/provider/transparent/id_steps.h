@@ -2,7 +2,8 @@
  *
  * It is 1, unless a voter lacks the hook for generated ids. Such a node would take another node's
  * row for a duplicate of its own, so all nodes then count in the server's steps, as with the switch
- * off. That voter becomes Synced only when they do. */
+ * off. That voter becomes Synced only when they do. A node with the hook first becomes Synced
+ * when it has the reports of the voters. */
 #ifndef LS_PROVIDER_TRANSPARENT_ID_STEPS_H
 #define LS_PROVIDER_TRANSPARENT_ID_STEPS_H
 

@@ -41,7 +41,10 @@ session_close gate
 must node_stop 1
 must wait_until 30 writer_is 2 2
 expect "status names the event while no node runs it" eval 'eventually ctl_exits 1 2 status && ctl_said "An event runs on no node, because the writer"'
+lines=$(wc -l <"$(node_log 1)")
 must node_start 1
+expect_same "a node that restarts counts in steps before it takes clients" "counts in steps" \
+    "$(tail -n +"$lines" "$(node_log 1)" | grep -Eo -m1 "counts in steps|Synchronized with group")"
 expect "the writer returns to the node with patches" wait_until 60 writer_is 2 1
 expect "  for that reason" grep -q "node2 lacks patches" <<<"$(status 1 lockstep_writer_reason)"
 expect_same "  which runs the event" node1 "$(next_runs 1 tick 2)"
