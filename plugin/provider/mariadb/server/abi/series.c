@@ -167,6 +167,11 @@ enum ls_copy_step ls_series_copy_step(int operation)
     return operation > LS_HA_EXTRA_BEGIN_COPY ? LS_COPY_ENDS : LS_COPY_NO_STEP;
 }
 
+bool ls_series_fixes_utf8(void)
+{
+    return release != 0 && release < 100600;
+}
+
 bool ls_series_abort_locks_victim(void)
 {
     return release < 101105 || (release >= 110000 && release < 110003) ||

@@ -125,5 +125,7 @@ enum ls_copy_step ls_series_copy_step(int operation);
 
 /* Whether wsrep_abort_thd() takes the victim's lock itself, as it did before MDEV-29293. */
 bool ls_series_abort_locks_victim(void);
+/* Whether utf8 is utf8mb3 in every old_mode, as before MariaDB 10.6. */
+bool ls_series_fixes_utf8(void);
 
 #endif

@@ -2,6 +2,7 @@
 #include "plugin/provider/mariadb/server/session/session.h"
 
 #include "plugin/provider/mariadb/server/abi/mirror_facts.h"
+#include "plugin/provider/mariadb/server/abi/series.h"
 #include "plugin/provider/mariadb/server/abi/server.h"
 #include "plugin/provider/mariadb/server/abi/symbols.h"
 #include "plugin/provider/mariadb/server/session/public_session.h"
@@ -523,5 +524,5 @@ bool ls_session_takes_utf8_for_mb4(void)
 {
     const char *value = text_of(old_mode, "old_mode");
 
-    return value != NULL && strstr(value, "UTF8_IS_UTF8MB3") == NULL;
+    return value != NULL && strstr(value, "UTF8_IS_UTF8MB3") == NULL && !ls_series_fixes_utf8();
 }
