@@ -25,6 +25,7 @@ enum ls_trait {
     LS_TRAIT_UNKNOWN = 1 << 11,       /* its definition cannot be read, or has something new */
     LS_TRAIT_SPATIAL = 1 << 12,       /* a SPATIAL index */
     LS_TRAIT_STORED_COLUMN = 1 << 13, /* a generated one */
+    LS_TRAIT_ZONED_COLUMN = 1 << 14,  /* a generated one that may depend on the time zone */
 };
 
 /* All zero describes a table of which nothing is known. */

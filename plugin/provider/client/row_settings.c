@@ -8,6 +8,7 @@
 #include "plugin/provider/mariadb/hooks/failed_statement.h"
 #include "plugin/provider/mariadb/server/session/session.h"
 #include "plugin/provider/mariadb/server/session/variables.h"
+#include "plugin/provider/mariadb/server/session/zone_name.h"
 #include "plugin/provider/order/trx.h"
 
 #include "plugin/binlog/ctas.h"
@@ -19,11 +20,21 @@
 #include <stdlib.h>
 #include <string.h>
 
+static void *make_event(const char *zone, struct ls_piece record, size_t *size)
+{
+    uint8_t plain[LS_EVENT_MADE_MAX];
+
+    *size = ls_event_make_timed_query(0, 0, 0, LS_SETTINGS_CARRIER, plain);
+    void *zoned = ls_rewrite_time_zone(plain, *size, zone, size);
+    void *event = ls_rewrite_settings(zoned, *size, record, size);
+    free(zoned);
+    return event;
+}
+
 /* Returns the event for free(), without a time; NULL if the session cannot be read. */
 static void *make_carrier(size_t *size)
 {
     const char *zone = ls_session_time_zone();
-    uint8_t plain[LS_EVENT_MADE_MAX];
     struct ls_piece record = {0};
 
     void *bytes = zone != NULL ? ls_variables_record(LS_SETTINGS_OF_EXPRESSIONS,
@@ -33,10 +44,7 @@ static void *make_carrier(size_t *size)
         return NULL;
     }
     record.data = bytes;
-    *size = ls_event_make_timed_query(0, 0, 0, LS_SETTINGS_CARRIER, plain);
-    void *zoned = ls_rewrite_time_zone(plain, *size, zone, size);
-    void *event = ls_rewrite_settings(zoned, *size, record, size);
-    free(zoned);
+    void *event = make_event(zone, record, size);
     free(bytes);
     return event;
 }
@@ -69,12 +77,43 @@ static void note_at(struct ls_trx_rows *rows, size_t at)
     rows->settings[rows->settings_count++] = noted;
 }
 
+/* Without patches neither the other settings nor a statement's place among the events are known. So
+ * one time zone must serve the whole transaction. */
+static void note_zone(struct ls_trx_rows *rows, const struct ls_table_traits *table)
+{
+    char name[LS_ZONE_NAME_SIZE];
+
+    if (!ls_table_has(table, LS_TRAIT_ZONED_COLUMN) || rows->has_unnamed_zone) {
+        return;
+    }
+    const uint64_t sample = ls_zone_sample();
+    if (rows->zone != 0) {
+        rows->has_unnamed_zone = sample != rows->zone;
+        return;
+    }
+    rows->zone = sample;
+    const enum ls_zone_naming naming = ls_zone_name(name);
+    rows->has_unnamed_zone = naming == LS_ZONE_UNNAMED;
+    if (naming == LS_ZONE_NAMED && rows->settings_count == 0) {
+        const struct ls_piece empty_record = {"", 1};
+        struct ls_trx_settings noted = {0};
+
+        noted.event = make_event(name, empty_record, &noted.size);
+        rows->settings = ls_resize_array(rows->settings, 1, sizeof(noted));
+        rows->settings[rows->settings_count++] = noted;
+    }
+}
+
 void ls_row_settings_note(struct ls_trx *trx, const struct ls_table_traits *table)
 {
     uint64_t size;
 
-    if (is_computed(table) && ls_failed_statement_cache_size(trx->session, &size) &&
-        size >= trx->sent_size) {
+    if (!is_computed(table)) {
+        return;
+    }
+    if (!ls_failed_statement_cache_size(trx->session, &size)) {
+        note_zone(&trx->rows, table);
+    } else if (size >= trx->sent_size) {
         note_at(&trx->rows, (size_t)(size - trx->sent_size));
     }
 }
@@ -154,6 +193,9 @@ enum ls_rc ls_row_settings_add(struct ls_provider *p, struct ls_trx *trx, const 
     for (const struct ls_named_table *t = w->tables; creates && t != NULL; t = t->next) {
         if (t->has_rows && is_computed(&t->traits)) {
             note_at(&trx->rows, 0);
+            if (trx->rows.settings_count == 0) {
+                note_zone(&trx->rows, &t->traits);
+            }
         }
     }
     if (trx->rows.settings_count > 0 || creates) {

@@ -238,6 +238,12 @@ static const char *find_unseen_difference(const struct reading *r)
                "Repeat the transaction without that statement, or in the first case with "
                "unique_checks=1";
     }
+    if (r->trx->rows.has_unnamed_zone) {
+        return "Rolled back, and no node has changed. A generated column depends on the time zone, "
+               "and without patches (server.patches) this node cannot send this session's. Keep "
+               "one time_zone for the whole transaction: the global one, or an offset such as "
+               "'+02:00'";
+    }
     for (const struct ls_named_table *t = w->tables; w->has_cascades && t != NULL; t = t->next) {
         if (t->has_rows && (t->traits.links.reached & LS_TRAIT_VERSIONED) != 0 &&
             !ls_session_microseconds(&microseconds)) {

@@ -34,6 +34,7 @@
 #define FORM_COMMENTS_SIZE_AT 284
 #define FORM_FORMULAS_SIZE_AT 286
 #define COLUMN_SIZE 17
+#define COLUMN_NAME_SIZE 256
 #define COLUMN_TYPE_AT 13
 #define COLUMN_OFFSET_AT 5 /* from 1 */
 #define COLUMN_ROLE_AT 10
@@ -160,6 +161,58 @@ static bool has_stored_column(const struct columns *columns)
         (void)ls_get_u16(&r); /* the column */
         const size_t text = ls_get_u16(&r);
         (void)ls_get_view(&r, text + ls_get_u8(&r));
+    }
+    return false;
+}
+
+static bool is_timestamp(const struct columns *columns, size_t number)
+{
+    const uint8_t type = columns->bytes[number * COLUMN_SIZE + COLUMN_TYPE_AT];
+
+    return type == LS_MYSQL_TYPE_TIMESTAMP || type == LS_MYSQL_TYPE_TIMESTAMP2;
+}
+
+/* The server writes a formula with its functions in lower case, and each name in backticks. */
+static bool reads_zone(const struct columns *columns, const char *text, size_t len)
+{
+    static const char *const functions[] = {"unix_timestamp(", "from_unixtime("};
+    const char *end = text + len, *open, *close;
+
+    for (size_t i = 0; i < sizeof(functions) / sizeof(functions[0]); i++) {
+        if (memmem(text, len, functions[i], strlen(functions[i])) != NULL) {
+            return true;
+        }
+    }
+    for (; (open = memchr(text, '`', (size_t)(end - text))) != NULL &&
+           (close = memchr(open + 1, '`', (size_t)(end - open - 1))) != NULL;
+         text = close) {
+        char name[COLUMN_NAME_SIZE] = "";
+
+        if (close - open <= COLUMN_NAME_SIZE) {
+            memcpy(name, open + 1, (size_t)(close - open - 1));
+        }
+        const size_t number = find_column(columns, name);
+        if (number != 0 && is_timestamp(columns, number - 1)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool has_zoned_column(const struct columns *columns)
+{
+    struct ls_reader r = columns->formulas;
+
+    while (!r.failed && ls_reader_left(&r) > 0) {
+        const unsigned kind = ls_get_u8(&r);
+        const size_t column = ls_get_u16(&r), len = ls_get_u16(&r);
+        (void)ls_get_view(&r, ls_get_u8(&r)); /* its name */
+        const char *text = (const char *)ls_get_view(&r, len);
+
+        if (!r.failed && kind <= LS_VCOL_GENERATED_STORED && column < columns->count &&
+            (is_timestamp(columns, column) || reads_zone(columns, text, len))) {
+            return true;
+        }
     }
     return false;
 }
@@ -488,6 +541,7 @@ bool ls_frm_parse(const void *bytes, size_t size, unsigned index_number, struct 
     out->traits = columns.traits | (ls_frm_is_of_other_engine(bytes, size) ? 0 : LS_TRAIT_INNODB);
     out->traits |= (header[CHOICES_AT] & SEQUENCE_BITS) == SEQUENCE_YES ? LS_TRAIT_SEQUENCE : 0;
     out->traits |= has_stored_column(&columns) ? LS_TRAIT_STORED_COLUMN : 0;
+    out->traits |= has_zoned_column(&columns) ? LS_TRAIT_ZONED_COLUMN : 0;
     for (unsigned i = 0; i < out->index_count; i++) {
         struct ls_index *index = i == index_number ? &out->index : &other;
         if (!read_index(&r, &columns, index, &out->traits)) {

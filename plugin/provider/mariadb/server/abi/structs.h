@@ -296,4 +296,12 @@ struct ls_server_job {
     struct ls_server_context *context;
 };
 
+/* MYSQL_TIME, of the public mysql_time.h. */
+struct ls_server_time {
+    unsigned year, month, day, hour, minute, second;
+    unsigned long microseconds;
+    char is_negative;
+    int type;
+};
+
 #endif

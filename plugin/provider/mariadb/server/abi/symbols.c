@@ -45,6 +45,7 @@ static const char *const public_symbols[] = {
     "thd_get_error_context_description",
     "thd_get_error_number",
     "thd_get_thread_id",
+    "thd_gmt_sec_to_TIME",
     "thd_kill_level",
     "thd_sql_command",
     "thd_test_options",

@@ -356,6 +356,7 @@ typedef void ls_server_error_handler(unsigned code, const char *text, unsigned l
     VAR(LS_FOR_OWN_SESSION | LS_FOR_TRANSPARENT, sql, "sql_service_handler",                       \
         const struct ls_sql_service)                                                               \
     FN(0, error_number, "thd_get_error_number", int, void *thd) /* for `status` */                 \
+    FN(0, local_time, "thd_gmt_sec_to_TIME", void, void *thd, struct ls_server_time *, long)       \
     FN(0, begin_thread, "my_thread_init", char, void)                                              \
     FN(0, end_thread, "my_thread_end", void, void)                                                 \
     FN(LS_FOR_DIGESTS, charset, "get_charset", const void *, unsigned collation,                   \
