@@ -340,6 +340,11 @@ static void enter(struct ls_provider *p, int64_t seqno)
     ls_mutex_unlock(&watching);
 }
 
+static void take_number(void *number, const struct ls_own_row *row)
+{
+    *(uint64_t *)number = row->values[0] != NULL ? strtoull(row->values[0], NULL, 10) : 0;
+}
+
 static void take_counter(void *number, const struct ls_own_row *row)
 {
     const char *dash = row->values[0] != NULL ? strrchr(row->values[0], '-') : NULL;
@@ -410,6 +415,21 @@ void ls_node_binlog_apply_begin(struct ls_provider *p, const struct ls_item *ite
     }
 }
 
+/* The rule below needs a hook. Without it the GTID is logged twice, and the server would abort. */
+static void relax_by_sql(void)
+{
+    uint64_t is_strict = 0;
+
+    if (ls_own_session_known() &&
+        ls_local_sql_ask("SELECT @@gtid_strict_mode AND @@wsrep_gtid_mode AND @@log_bin",
+                         LS_PATIENT, take_number, &is_strict) == 0 &&
+        is_strict != 0 &&
+        ls_local_sql_ask("SET GLOBAL gtid_strict_mode = OFF", LS_PATIENT, NULL, NULL) == 0) {
+        ls_warn("gtid_strict_mode is now OFF, because it would have stopped this node: without "
+                "patches (server.patches), a replayed CREATE TABLE ... SELECT logs its GTID twice");
+    }
+}
+
 /* The server replays on a new connection, which would log the CREATE TABLE at once, under the GTID
  * that its rows then get too. */
 void ls_node_binlog_replay_begin(struct ls_provider *p, bool unlogged, wsrep_buf_t *events)
@@ -417,6 +437,9 @@ void ls_node_binlog_replay_begin(struct ls_provider *p, bool unlogged, wsrep_buf
     size_t size = 0;
 
     if (!atomic_load(&p->binlog.hooked)) {
+        if (ls_ctas_is_in(events->ptr, events->len)) {
+            relax_by_sql();
+        }
         return;
     }
     is_unlogged = unlogged;
