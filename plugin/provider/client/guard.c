@@ -3,6 +3,7 @@
 
 #include "plugin/provider/client/context.h"
 #include "plugin/provider/client/held_tables.h"
+#include "plugin/provider/ddl/origin/late_conversion.h"
 #include "plugin/provider/ddl/origin/replace.h"
 #include "plugin/provider/ddl/origin/table_fence.h"
 #include "plugin/provider/ddl/table_facts.h"
@@ -335,6 +336,7 @@ static void has_executed(unsigned long long query_id, const char *text, size_t l
 
         writing.has_savepoint |= ls_lexer_is(&st.at_verb, "SAVEPOINT");
     }
+    ls_late_conversion_run();
 }
 
 static void ends(void)

@@ -2,7 +2,9 @@
 # shellcheck shell=bash source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
 test_begin
-[ "${PATCHES:-}" != no ] || test_skip "it tests the hook"
+# Without patches a MERGE table's part is named, ALTER PROCEDURE is refused, and a start-up setting caps RSU.
+merged_part=own recomment="ALTER PROCEDURE p COMMENT 'new'"
+[ "${PATCHES:-}" != no ] || merged_part=MyISAM recomment="CREATE OR REPLACE PROCEDURE p() COMMENT 'new' DO 1"
 must cluster_start 2
 on() { sql "$1" "SET wsrep_sync_wait = 15; DO (SELECT 1 FROM mysql.db LIMIT 1); USE t; $2"; }
 on_each() { on 1 "SET wsrep_on = OFF; $1" && on 2 "SET wsrep_on = OFF; $1"; }
@@ -28,7 +30,7 @@ must on_each "CREATE TABLE merged (id INT NOT NULL, v INT NOT NULL) ENGINE=MERGE
     CREATE TABLE parts (id INT) ENGINE=Aria PARTITION BY HASH (id) PARTITIONS 2"
 must on 1 "CREATE VIEW shown AS SELECT * FROM Aria; CREATE TRIGGER copies AFTER INSERT ON fired FOR EACH ROW INSERT INTO MyISAM VALUES (NEW.id, 0)"
 for case in "merged:INSERT INTO merged VALUES (2, 0)" "parts:INSERT INTO parts VALUES (2)" "Aria:UPDATE shown SET v = 1" \
-    "MyISAM:INSERT INTO fired VALUES (2, 0)" "own:CREATE TEMPORARY TABLE own LIKE merged; DELETE FROM own"; do
+    "MyISAM:INSERT INTO fired VALUES (2, 0)" "$merged_part:CREATE TEMPORARY TABLE own LIKE merged; DELETE FROM own"; do
     expect "refused: ${case#*:}" fails "${case#*:}" "Table 't.${case%%:*}' is not in InnoDB"
 done
 expect_same "  and no node has changed" "1 1 0/1 1 0" "$(both "SELECT COUNT(*) FROM merged; SELECT COUNT(*) FROM shown WHERE v = 0; SELECT COUNT(*) FROM fired")"
@@ -38,7 +40,7 @@ expect "temporary tables, logs, statistics and routines are written" on 1 "
     CREATE TEMPORARY TABLE heap (id INT) ENGINE=MEMORY; INSERT INTO heap SELECT seq % 3 FROM seq_1_to_9 GROUP BY 1;
     CREATE TABLE hole (id INT) ENGINE=BLACKHOLE; INSERT INTO hole VALUES (1);
     SET GLOBAL log_output = 'TABLE', general_log = 1; DO 'logged'; SET GLOBAL general_log = 0; DELETE FROM mysql.table_stats;
-    CREATE PROCEDURE p() DO 1; ALTER PROCEDURE p COMMENT 'new'; ALTER TABLE Aria ADD KEY (id), ALGORITHM=COPY"
+    CREATE PROCEDURE p() DO 1; $recomment; ALTER TABLE Aria ADD KEY (id), ALGORITHM=COPY"
 expect_same "  as they should be" "1 new" "$(on 1 "SELECT COUNT(*) FROM mysql.general_log WHERE argument = 'DO ''logged'''") $(on 2 "SELECT comment FROM mysql.proc WHERE name = 'p'")"
 expect "a direct write to the time zones is refused" fails "INSERT INTO mysql.time_zone VALUES (9, 'N')" mariadb-tzinfo-to-sql
 expect "  and their script works" eval "mariadb-tzinfo-to-sql /usr/share/zoneinfo/Arctic | client 1 mysql"
@@ -49,11 +51,13 @@ for statement in "DELETE FROM mysql.global_priv WHERE User = 'root' AND Host = '
     expect "refused: $statement" fails "$statement" "DROP USER"
 done
 expect_same "  which then removes the account everywhere" "0/0" "$(on 1 "DROP USER root@remote" && both "SELECT COUNT(*) FROM mysql.user WHERE Host = 'remote'")"
-for statement in "SET wsrep_OSU_method = RSU" "SET STATEMENT wsrep_OSU_method = 1 FOR DROP TABLE i"; do
-    expect "without SUPER: $statement" grep -q "^ERROR 1227 .*wsrep_OSU_method=TOI" <<<"$(client 1 --user=plain --force t <<<"$statement" 2>&1)"
-done
-client 1 --user=plain --force t <<<"SET wsrep_OSU_method = RSU; ALTER TABLE i ADD KEY (v);" 2>/dev/null
-expect_same "  and the next statement changes all nodes" "1 v/1 v" "$(both "SELECT COUNT(*) FROM i; SELECT index_name FROM information_schema.statistics WHERE table_name = 'i' AND column_name = 'v'")"
+if [ "${PATCHES:-}" != no ]; then
+    for statement in "SET wsrep_OSU_method = RSU" "SET STATEMENT wsrep_OSU_method = 1 FOR DROP TABLE i"; do
+        expect "without SUPER: $statement" grep -q "^ERROR 1227 .*wsrep_OSU_method=TOI" <<<"$(client 1 --user=plain --force t <<<"$statement" 2>&1)"
+    done
+    client 1 --user=plain --force t <<<"SET wsrep_OSU_method = RSU; ALTER TABLE i ADD KEY (v);" 2>/dev/null
+    expect_same "  and the next statement changes all nodes" "1 v/1 v" "$(both "SELECT COUNT(*) FROM i; SELECT index_name FROM information_schema.statistics WHERE table_name = 'i' AND column_name = 'v'")"
+fi
 expect "root keeps RSU" on 1 "SET wsrep_OSU_method = RSU; ALTER TABLE i FORCE"
 
 must dump t Aria >"$LS_WORK/aria.sql"

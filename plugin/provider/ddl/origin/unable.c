@@ -1,6 +1,7 @@
 /* See unable.h. */
 #include "plugin/provider/ddl/origin/unable.h"
 
+#include "plugin/provider/ddl/origin/late_conversion.h"
 #include "plugin/provider/ddl/origin/to_innodb.h"
 #include "plugin/provider/ddl/rules/conversion.h"
 #include "plugin/provider/mariadb/abilities.h"
@@ -130,6 +131,12 @@ static const char *own_refusal(const wsrep_key_t *keys, size_t count,
     }
     if (ls_node_abilities_lack(LS_CAN_CONVERT_ENGINES) &&
         needs_conversion(&st, text, keys, count)) {
+        struct ls_table_name n;
+
+        if (st.verb == LS_VERB_CREATE && ls_refuse_name_of(&keys[0], &n) &&
+            ls_late_conversion_plan(&st, &n)) {
+            return NULL;
+        }
         if (ls_engine_choice() == LS_ENGINES_REFUSE) {
             return REFUSED "cluster.other_engines=refuse forbids a new MyISAM, Aria or MEMORY "
                            "table. Use ENGINE=InnoDB";

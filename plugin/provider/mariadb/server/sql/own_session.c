@@ -192,6 +192,21 @@ unsigned ls_own_session_execute_here(const char *text)
     return error;
 }
 
+unsigned ls_own_session_execute_logged_here(const char *text)
+{
+    const bool logs = ls_symbols.test_options(ls_server_connection(), LS_OPTION_BIN_LOG) != 0;
+    void *client = ls_symbols.sql->init(NULL);
+
+    if (client == NULL) {
+        return LS_ER_UNKNOWN_ERROR;
+    }
+    unsigned error = ls_symbols.sql->connect_local(client) != NULL ? 0 : LS_ER_UNKNOWN_ERROR;
+    error = error == 0 && logs ? query_here(client, "SET sql_log_bin = 1") : error;
+    error = error == 0 ? query_here(client, text) : error;
+    ls_symbols.sql->close(client);
+    return error;
+}
+
 /* The SQL service clears the session's error before any query, so an empty one suffices. */
 void ls_own_session_clear_error(void)
 {

@@ -34,7 +34,7 @@ typedef void ls_own_row_fn(void *ctx, const struct ls_own_row *row);
 unsigned ls_own_session_query(struct ls_own_session *s, const char *text, ls_own_row_fn *fn,
                               void *ctx);
 
-/* The next three use the service in the session of this thread, which must hold no table lock. */
+/* The next four use the service in the session of this thread, which must hold no table lock. */
 
 /* Runs a query with all privileges, and with the session's own settings and character sets. Its end
  * closes the session's tables. Returns the server's error number; 0: none. */
@@ -42,6 +42,8 @@ unsigned ls_own_session_query_here(const char *text, ls_own_row_fn *fn, void *ct
 /* Executes a statement with all privileges and an empty sql_mode. It is replicated like the
  * session's own, but stays out of the binary log. Returns the server's error number; 0: none. */
 unsigned ls_own_session_execute_here(const char *text);
+/* Executes a statement with all privileges. It is replicated and logged like the session's own. */
+unsigned ls_own_session_execute_logged_here(const char *text);
 /* Takes back the error of the session's statement, so that it can go on. */
 void ls_own_session_clear_error(void);
 
