@@ -194,6 +194,7 @@ bool ls_apply_replay(struct ls_provider *p, void *trx_ctx, const wsrep_ws_handle
     wsrep_bool_t exit_loop = false;
     bool ok;
 
+    ls_retry_await_space(p, &retry);
     do {
         size_t size = 0;
         void *replacing =
@@ -267,6 +268,7 @@ static bool present_rows(struct ls_provider *p, const struct ls_builder_call *c,
                              .incarnation = r->incarnation};
     bool ok, exits = false;
 
+    ls_retry_await_space(p, &retry);
     do {
         ls_build_guard_yield_to_rows(p, c->data);
         ok = ls_retry_gives_up(&retry) ? skip_rows(p, c, &retry) : attempt_rows(p, c, r, &retry);

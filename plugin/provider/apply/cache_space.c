@@ -1,6 +1,7 @@
 /* Compares the sizes of write-sets with the free space where the server has its cache files. */
 #include "plugin/provider/apply/cache_space.h"
 
+#include "plugin/provider/mariadb/server/abi/mirror.h"
 #include "plugin/provider/mariadb/server/abi/server.h"
 #include "plugin/provider/mariadb/server/abi/symbols.h"
 #include "plugin/provider/node/node.h"
@@ -14,6 +15,8 @@
 
 #define IN_MEMORY 4096 /* the least binlog_cache_size */
 #define MARGIN 2       /* an applier's events can be larger than the origin's */
+#define SLACK 16       /* they seldom are by more than one part in so many */
+#define CACHE_FOLDER "#binlog_cache_files"
 
 static const char *const *tmpdir; /* its directories, separated by colons; NULL: unknown */
 static _Atomic uint64_t largest, claimed;
@@ -43,27 +46,57 @@ static bool has_free(const char *dir, uint64_t needed)
     return ls_file_free_bytes(dir, &bytes, NULL) == LS_OK && bytes >= needed;
 }
 
-/* MariaDB 10.11 has the files in tmpdir, and 11.8 beside the binary log. */
-static bool has_space(uint64_t needed)
+/* False: `dir` is one that lacks it. */
+static bool has_free_in_tmpdir(uint64_t needed, char dir[PATH_MAX])
 {
-    char dir[PATH_MAX];
+    const char *all = tmpdir != NULL ? *tmpdir : ls_mirror_tmpdir();
 
-    for (const char *at = *tmpdir; at != NULL && *at != '\0'; at += *at == ':') {
+    for (const char *at = all; at != NULL && *at != '\0'; at += *at == ':') {
         const size_t len = strcspn(at, ":");
 
-        snprintf(dir, sizeof(dir), "%.*s", (int)len, at);
+        snprintf(dir, PATH_MAX, "%.*s", (int)len, at);
         if (!has_free(dir, needed)) {
             return false;
         }
         at += len;
     }
-    return !ls_server_binlog_dir(dir, sizeof(dir)) || has_free(dir, needed);
+    return true;
 }
 
-/* A node without patches never waits for space, so it has nothing to prevent. */
+/* MariaDB 10.11 has the files in tmpdir, and 11.8 beside the binary log. */
+static bool has_space(uint64_t needed)
+{
+    char dir[PATH_MAX];
+
+    return has_free_in_tmpdir(needed, dir) &&
+           (!ls_server_binlog_dir(dir, sizeof(dir)) || has_free(dir, needed));
+}
+
 static bool takes_file(uint64_t size)
 {
-    return size > IN_MEMORY && tmpdir != NULL && ls_server_has_binlog();
+    return size > IN_MEMORY && (tmpdir != NULL || ls_mirror_is_open()) && ls_server_has_binlog();
+}
+
+/* A node stalls by this, so it checks only the place that this server uses, with little margin. */
+bool ls_cache_space_is_short(uint64_t size, bool is_replay, char *text, size_t text_size)
+{
+    const uint64_t needed = size + size / SLACK;
+    char dir[PATH_MAX];
+    uint64_t bytes = 0;
+
+    if (!ls_mirror_is_open() || !ls_mirror_caches_in_file(size, is_replay)) {
+        return false;
+    }
+    const bool has_folder = ls_server_binlog_dir(dir, sizeof(dir) - sizeof(CACHE_FOLDER)) &&
+                            memcpy(dir + strlen(dir), CACHE_FOLDER, sizeof(CACHE_FOLDER)) != NULL &&
+                            ls_file_free_bytes(dir, &bytes, NULL) == LS_OK;
+    if (has_folder ? bytes >= needed : has_free_in_tmpdir(needed, dir)) {
+        return false;
+    }
+    snprintf(text, text_size,
+             "No space left on device: the binary log's cache needs %llu bytes in %.200s",
+             (unsigned long long)needed, dir);
+    return true;
 }
 
 /* An earlier write-set may not have claimed its space yet, but it has been delivered. */

@@ -8,6 +8,7 @@
 #define LS_PROVIDER_APPLY_CACHE_SPACE_H
 
 #include <stdbool.h>
+#include <stddef.h>
 #include <stdint.h>
 
 struct ls_provider;
@@ -22,6 +23,10 @@ void ls_cache_space_note_delivered(uint64_t size);
  */
 bool ls_cache_space_claim(uint64_t size);
 void ls_cache_space_release(uint64_t size);
+
+/* For a node without patches, which cannot apply a write-set twice. Returns whether the cache file
+ * for one of this size would not fit now, and then describes that in `text`. */
+bool ls_cache_space_is_short(uint64_t size, bool is_replay, char *text, size_t text_size);
 
 /* Around the attempts of a seqno that has met a shortage. The end does nothing for any other. */
 void ls_cache_space_begin_wait(struct ls_provider *p, int64_t seqno);

@@ -17,6 +17,7 @@
 #include "plugin/provider/node/fatal.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/stall.h"
+#include "plugin/server/constants.h"
 
 #include "wsrep/base/logger.h"
 #include "wsrep/os/clock.h"
@@ -24,6 +25,7 @@
 #define FIRST_PAUSE_US INT64_C(100000)
 #define DOUBLINGS 5 /* the server logs each failure, and dumps the write-set to a file */
 #define POLL_US 50000
+#define SHORTAGE_SIZE 320
 
 static _Thread_local struct ls_retry *current;
 
@@ -228,6 +230,28 @@ static bool pause_after(struct ls_provider *p, unsigned failures)
         ls_thread_sleep(POLL_US);
     }
     return false;
+}
+
+/* A node that is ending makes the attempt all the same. Without patches it could not keep later
+ * commits from storing their positions. */
+void ls_retry_await_space(struct ls_provider *p, const struct ls_retry *r)
+{
+    char text[SHORTAGE_SIZE];
+
+    if (ls_stored_position_is_hooked() || (r->flags & (LS_WS_ISOLATION | LS_WS_ROLLBACK)) != 0 ||
+        !ls_cache_space_is_short(r->rows.len, r->is_replay, text, sizeof(text))) {
+        return;
+    }
+    ls_warn("Seqno %lld cannot be applied yet (%s). Later commits on this node wait for it. Free "
+            "that space; if the node stops first, it needs an SST",
+            (long long)r->seqno, text);
+    ls_cache_space_begin_wait(p, r->seqno);
+    ls_server_wait_begin();
+    do {
+        ls_stall_note_error(p, r->seqno, LS_ER_ERROR_ON_WRITE, text);
+    } while (pause_after(p, 0) &&
+             ls_cache_space_is_short(r->rows.len, r->is_replay, text, sizeof(text)));
+    ls_server_wait_end();
 }
 
 static void report_failure(const struct ls_retry *r)

@@ -38,6 +38,10 @@ struct ls_retry {
     bool has_failed;  /* the server has confirmed that */
 };
 
+/* Before the first attempt of a node without patches, which has no second one. Waits while the
+ * binary log's cache would lack disk space for the rows. */
+void ls_retry_await_space(struct ls_provider *p, const struct ls_retry *r);
+
 /* Begins an attempt on this thread. */
 void ls_retry_begin(struct ls_retry *r);
 /* Ends the attempt. Returns true, after a pause, if another must follow. If the node shuts down or

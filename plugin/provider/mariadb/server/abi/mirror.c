@@ -50,6 +50,9 @@ enum column {
     STREAMS,
     CHAINS,
     LIMITS_CACHES,
+    CACHE_IN_MEMORY,
+    LOGS_APPLIED,
+    TMPDIR,
     COLUMNS,
 };
 
@@ -61,7 +64,8 @@ static const char settings[] =
     "@@innodb_flush_log_at_timeout, @@wsrep_sst_method, @@log_bin_index, "
     "@@log_bin_trust_function_creators, @@GLOBAL.wsrep_retry_autocommit, "
     "@@GLOBAL.wsrep_trx_fragment_size > 0, @@GLOBAL.completion_type = 'CHAIN', "
-    "LEAST(@@max_binlog_cache_size, @@max_binlog_stmt_cache_size) < 1 << 32";
+    "LEAST(@@max_binlog_cache_size, @@max_binlog_stmt_cache_size) < 1 << 32, "
+    "@@binlog_cache_size, @@log_slave_updates, @@tmpdir";
 
 static const char modes[] =
     "SELECT @@wsrep_mode LIKE '%REPLICATE_MYISAM%', @@wsrep_mode LIKE '%REPLICATE_ARIA%', "
@@ -74,19 +78,20 @@ static struct {
     volatile bool has_binlog, engines_up;
     volatile char read_only, donor_rejects_queries, gtid_mode, replicates, only_reads,
         skips_replica_start;
-    volatile bool trusts_functions, streams, chains, limits_caches;
+    volatile bool trusts_functions, streams, chains, limits_caches, logs_applied;
     volatile int started;
     volatile unsigned gtid_domain, port, flush_at_commit, flush_timeout, retries;
-    volatile unsigned long reject_queries, server_id;
+    volatile unsigned long reject_queries, server_id, cache_in_memory;
     volatile unsigned long long mode;
     const char *volatile sst_method;
     const char *defaults_file, *extra_file, *group_suffix, *socket, *binlog_index, *index_option;
+    const char *tmpdir;
 } copy;
 
 /* What the copies of texts point to. A reader may still have the former SST method. */
 static struct {
     char defaults_file[PATH_MAX], extra_file[PATH_MAX], group_suffix[PATH_MAX], socket[PATH_MAX];
-    char plugin_dir[PATH_MAX], redo_dir[PATH_MAX], binlog_index[PATH_MAX];
+    char plugin_dir[PATH_MAX], redo_dir[PATH_MAX], binlog_index[PATH_MAX], tmpdir[PATH_MAX];
     char sst_methods[2][METHOD_SIZE];
 } texts;
 
@@ -291,7 +296,13 @@ static void take_settings(void *ctx, const struct ls_own_row *row)
     copy.streams = number_in(row, STREAMS) != 0;
     copy.chains = number_in(row, CHAINS) != 0;
     copy.limits_caches = number_in(row, LIMITS_CACHES) != 0;
+    copy.cache_in_memory = number_in(row, CACHE_IN_MEMORY);
+    copy.logs_applied = number_in(row, LOGS_APPLIED) != 0;
     take_texts(row->values[SST_METHOD], row->values[BINLOG_INDEX]);
+    if (row->values[TMPDIR] != NULL && copy.tmpdir == NULL) {
+        ls_text_copy(texts.tmpdir, sizeof(texts.tmpdir), row->values[TMPDIR]);
+        __atomic_store_n(&copy.tmpdir, texts.tmpdir, __ATOMIC_RELEASE);
+    }
 }
 
 static void take_mode(void *skips, const struct ls_own_row *row)
@@ -449,6 +460,16 @@ bool ls_mirror_chains_commits(void)
 bool ls_mirror_limits_caches(void)
 {
     return copy.limits_caches;
+}
+
+bool ls_mirror_caches_in_file(uint64_t size, bool is_replay)
+{
+    return copy.has_binlog && (copy.logs_applied || is_replay) && size > copy.cache_in_memory;
+}
+
+const char *ls_mirror_tmpdir(void)
+{
+    return __atomic_load_n(&copy.tmpdir, __ATOMIC_ACQUIRE);
 }
 
 bool ls_mirror_streams(void)

@@ -8,6 +8,7 @@
 #include "wsrep/base/error.h"
 
 #include <stdbool.h>
+#include <stdint.h>
 
 /* Makes the copies from the server's options, or does nothing on a node with all patches. Call it
  * at init, after ls_symbols_load(). It fails if the server offers no SQL service and has settings
@@ -36,5 +37,8 @@ bool ls_mirror_trusts_functions(void);       /* log_bin_trust_function_creators 
 unsigned ls_mirror_flush_at_commit(void);    /* innodb_flush_log_at_trx_commit */
 unsigned ls_mirror_flush_timeout(void);      /* innodb_flush_log_at_timeout */
 const char *ls_mirror_redo_dir(void);        /* innodb_log_group_home_dir */
+const char *ls_mirror_tmpdir(void);          /* NULL: it was not read yet */
+/* Whether applying this many bytes of events makes a cache file for the binary log. */
+bool ls_mirror_caches_in_file(uint64_t size, bool is_replay);
 
 #endif
