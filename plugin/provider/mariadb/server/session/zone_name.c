@@ -13,7 +13,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <time.h>
 
 #define PROBES 136 /* up to 2037 */
 #define FIRST_PROBE (14L * 86400)
@@ -40,13 +39,12 @@ static long offset_at(void *connection, int probe)
     struct ls_server_time t = {0};
 
     ls_symbols.local_time(connection, &t, time_of(probe));
-    struct tm local = {.tm_year = (int)t.year - 1900,
-                       .tm_mon = (int)t.month - 1,
-                       .tm_mday = (int)t.day,
-                       .tm_hour = (int)t.hour,
-                       .tm_min = (int)t.minute,
-                       .tm_sec = (int)t.second};
-    return timegm(&local) - time_of(probe);
+    /* Years that begin in March have their leap day last. */
+    const long year = (long)t.year - (t.month < 3), month = ((long)t.month + 9) % 12;
+    const long days = year * 365 + year / 4 - year / 100 + year / 400 + (153 * month + 2) / 5 +
+                      (long)t.day + 59 - YEAR_0;
+
+    return ((days * 24 + t.hour) * 60 + t.minute) * 60 + t.second - time_of(probe);
 }
 
 static void *connection(void)
