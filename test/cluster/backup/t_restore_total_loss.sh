@@ -51,4 +51,5 @@ must on 1 sh -c "mkdir -m 700 /var/lib/mysql.old && find /var/lib/mysql/ -mindep
 must runs 0 1 join "$invited" --yes
 expect "without them it joins" has_rows 1 1,2
 expect_same "and keeps the operator's setting" "77 0.0.0.0" "$(query 1 "SELECT @@max_connections, @@bind_address" | xargs)"
-expect_same "only the first node runs the event" SLAVESIDE_DISABLED "$(query 1 "SELECT status FROM mysql.event")"
+expect_same "the event is the cluster's, so only the writer runs it" "ON ENABLED 0" \
+    "$(status_of 1 lockstep_transparent) $(query 1 "SELECT status, originator FROM mysql.event" | xargs)"
