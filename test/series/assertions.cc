@@ -406,8 +406,6 @@ INLINE void check_objects()
     FIELD(ls_parsed, table, LEX, query_tables);
     FIELD(ls_parsed, routine_count, LEX, sroutines.records);
     FIELD(ls_server_table_use, next, TABLE_LIST, next_global);
-    FIELD(ls_server_table_use, db, TABLE_LIST, db);
-    FIELD(ls_server_table_use, name, TABLE_LIST, table_name);
     FIELD(ls_server_cache, position, IO_CACHE, pos_in_file);
     FIELD(ls_server_cache, limit, IO_CACHE, end_of_file);
     FIELD(ls_server_gtid_counter, drawn, Wsrep_gtid_server, m_seqno);

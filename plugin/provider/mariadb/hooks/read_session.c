@@ -11,6 +11,7 @@
 #include "plugin/provider/mariadb/server/abi/series.h"
 #include "plugin/provider/mariadb/server/abi/server.h"
 #include "plugin/provider/mariadb/server/abi/symbols.h"
+#include "plugin/provider/mariadb/server/abi/table_use.h"
 #include "plugin/provider/mariadb/server/locks/lock_waits.h"
 #include "plugin/provider/mariadb/server/session/client_socket.h"
 #include "plugin/provider/mariadb/server/session/session.h"
@@ -70,13 +71,13 @@ static unsigned own_setting(void *connection)
 
 /* ---- statements that need no wait ---- */
 
-/* A derived table has an empty schema, and its own tables are in the same list. Older releases lack
- * a word before the name, and so show its length in place of the text. */
-static bool is_of_server(const struct ls_server_table_use *t)
+/* A derived table has an empty schema, and its own tables are in the same list. */
+static bool is_of_server(const struct ls_server_table_use *use)
 {
+    const struct ls_table_use_names *t = ls_table_use_names(use);
     static const char *const schemas[] = {"", "performance_schema", "sys"};
 
-    if ((uintptr_t)t->db.str <= LS_NAME_LEN || t->db.length > LS_NAME_LEN) {
+    if (t == NULL || t->db.str == NULL) {
         return false;
     }
     for (size_t i = 0; i < sizeof(schemas) / sizeof(schemas[0]); i++) {

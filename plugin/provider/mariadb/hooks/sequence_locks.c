@@ -4,6 +4,7 @@
 #include "plugin/provider/mariadb/hooks/parsed.h"
 #include "plugin/provider/mariadb/server/abi/server.h"
 #include "plugin/provider/mariadb/server/abi/symbols.h"
+#include "plugin/provider/mariadb/server/abi/table_use.h"
 #include "plugin/provider/mariadb/server/schema/open_table.h"
 #include "plugin/provider/mariadb/server/session/session.h"
 #include "plugin/provider/mariadb/server/session/statement_session.h"
@@ -50,7 +51,8 @@ static bool is_equal(struct ls_server_text text, struct ls_piece name)
 /* Whether the statement names this table first, and not a view of it. */
 static bool is_first(const struct ls_parsed *p, const void *handler)
 {
-    const struct ls_server_table_use *first = (const void *)p->table;
+    const struct ls_table_use_names *first =
+        p->table != NULL ? ls_table_use_names((const void *)p->table) : NULL;
     struct ls_piece name[2];
 
     return first != NULL && ls_open_table_name(handler, name) == LS_OPEN_TABLE_PERMANENT &&

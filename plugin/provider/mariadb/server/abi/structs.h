@@ -230,12 +230,10 @@ struct ls_parsed {
     unsigned long routine_count; /* the stored functions that it calls */
 };
 
-/* The beginning of a TABLE_LIST */
+/* The beginning of a TABLE_LIST; table_use.h finds its names. */
 struct ls_server_table_use {
     const void *unused_local;
     const struct ls_server_table_use *next; /* in the whole statement */
-    const void *unused[2];
-    struct ls_server_text db, name;
 };
 
 /* The beginning of an IO_CACHE */

@@ -395,6 +395,9 @@ typedef void ls_server_error_handler(unsigned code, const char *text, unsigned l
     FN(LS_FOR_LOCAL_WRITES, lacks_privilege, "_Z19check_global_accessP3THD11privilege_tb", bool,   \
        void *thd, unsigned long long privileges, bool is_quiet)                                    \
     /* the load of a dump locks the sequences of a table's defaults */                             \
+    FN(0, find_table_use,                                                                          \
+       "_Z18find_table_in_listP10TABLE_LISTMS_S0_PK25st_mysql_const_lex_stringS4_", void *,        \
+       void *list, size_t link, const void *db, const void *name)                                  \
     FN(0, mark_inserting, "_ZN3LEX29mark_first_table_as_insertingEv", void, void *parsed)          \
     FN(0, add_used_tables,                                                                         \
        "_ZN23DML_prelocking_strategy12handle_tableEP3THDP17Query_tables_listP10TABLE_LISTPb",      \
