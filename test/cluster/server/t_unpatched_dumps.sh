@@ -27,7 +27,7 @@ expect "a wrong definition keeps its error" fails "DROP TABLE d; CREATE TABLE d 
 must on 1 "CREATE TABLE d (id INT); CREATE USER loader@localhost$IDENTIFIED; GRANT CREATE, DROP, INSERT ON t.* TO loader@localhost"
 expect "one query can replace and fill a table" client 1 --user=loader --delimiter=// t -e "SET autocommit = 0, sql_mode = ANSI; DROP TABLE d; CREATE TABLE \"t\".\"d\" (id INT) ENGINE=MyISAM; INSERT INTO d VALUES (7); COMMIT"
 expect_same "  on all nodes" "InnoDB/InnoDB 7/7" "$(engine d) $(both "SELECT * FROM d")"
-conversions() { mariadb-binlog --no-defaults "$(dirname "$(sql "$1" "SELECT @@log_bin_basename")")"/*bin.0* | grep -c "ALTER TABLE.*ENGINE=InnoDB"; }
+conversions() { mariadb-binlog --no-defaults "$(dirname "$(sql "$1" "SELECT @@log_bin_basename")")"/*bin.0*[0-9] | grep -c "ALTER TABLE.*ENGINE=InnoDB"; }
 expect_same "each binary log has the conversions" "5 5" "$(conversions 1) $(conversions 2)"
 
 # ---- time zones ----
