@@ -35,12 +35,32 @@ const void *ls_handler_sample(void)
     return handler;
 }
 
+/* Returns the place of the destructor in a virtual table, or -1. The server exports Aria's. */
+static int find_destructor(struct memory *m)
+{
+    const void *aria = make_handler(m, ls_symbols.find_engine(NULL, LS_DB_TYPE_ARIA));
+
+    for (int i = 0; aria != NULL && i < LS_HANDLER_SLOTS_WITHIN; i++) {
+        if (ls_symbols_is_named((*(void *const *const *)aria)[i], LS_ARIA_METHODS "D")) {
+            return i;
+        }
+    }
+    return -1;
+}
+
+/* Some constructors allocate, such as that of CSV, and the server reports what is left at its
+ * exit. */
 ls_slot_function **ls_handler_table_of(void *engine)
 {
     static struct memory memory;
+    const int destructor = find_destructor(&memory);
     const void *handler = make_handler(&memory, engine);
+    ls_slot_function **table = handler != NULL ? *(ls_slot_function * *const *)handler : NULL;
 
-    return handler != NULL ? *(ls_slot_function * *const *)handler : NULL;
+    if (table != NULL && destructor >= 0) {
+        ((void (*)(const void *))table[destructor])(handler);
+    }
+    return table;
 }
 
 ls_slot_function **ls_handler_slot(ls_slot_function *inherited)
