@@ -52,7 +52,8 @@ class Cluster:
         self.catch_up()
         for connection in (self.one, self.two, self.lock, *self.writers):
             connection.execute("USE `key-s`")
-            connection.execute(f"SET auto_increment_increment = 2, auto_increment_offset = {1 + (connection is self.one)}")
+            offset = 1 + (connection is self.one)
+            connection.execute(f"SET auto_increment_increment = 2, auto_increment_offset = {offset}")
         self.pool = ThreadPoolExecutor(AT_ONCE)
         self.wrong = self.equal = self.pairs = 0
 
