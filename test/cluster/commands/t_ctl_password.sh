@@ -91,7 +91,8 @@ expect "lockstep-health logs in as that account too" health_says 200 --user encr
 expect "also over TCP" health_says 200 --user encrypted --host "$with_tls"
 expect "it gives the socket the password itself" health_says 200 --user clear --socket "$socket"
 expect "but no TCP address" health_says 503 --user clear --host "$without_tls" --skip-tls
-expect "and says why" grep -q "asks for the password itself" "$LS_WORK/body"
+expect "and its log says why" grep -q "asks for the password itself" "$LS_WORK/health.log"
+expect "while the public answer hides the server's words" grep -qF "(hidden)" "$LS_WORK/body"
 must sql 1 "SET GLOBAL require_secure_transport = ON"
 expect "require_secure_transport leaves a node up" health_says 200 --user hashed --host "$with_tls"
 expect "also by the socket" health_says 200 --user hashed --socket "$socket"
