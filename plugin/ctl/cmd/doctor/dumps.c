@@ -1,8 +1,9 @@
 /* Warns that mariadb-dump fails with its default options for a database that has a sequence, on a
- * node that lacks patches. */
+ * node that lacks patches, and that a newer server does not load such a dump. */
 #include "plugin/ctl/cmd/doctor/dumps.h"
 
 #include "plugin/ctl/cli/option_file.h"
+#include "plugin/ctl/cli/server_version.h"
 #include "plugin/ctl/cmd/doctor/checks.h"
 
 #include "wsrep/base/options.h"
@@ -12,6 +13,11 @@
 #define SEQUENCES                                                                                  \
     "SELECT MIN(TABLE_SCHEMA) AS first, COUNT(DISTINCT TABLE_SCHEMA) AS count"                     \
     " FROM information_schema.TABLES WHERE TABLE_TYPE = 'SEQUENCE'"
+#define DRAWING_DEFAULTS                                                                           \
+    "SELECT MIN(TABLE_SCHEMA) AS first, COUNT(DISTINCT TABLE_SCHEMA) AS count"                     \
+    " FROM information_schema.COLUMNS WHERE COLUMN_DEFAULT LIKE '%nextval(%'"
+/* The last series in which the provider can lock a default's sequence with its table */
+#define LOADING_SERIES 1011
 
 /* What this machine's option files make of mariadb-dump. */
 struct dump_options {
@@ -53,32 +59,59 @@ static bool has_unpatched_node(struct ls_doctor *d)
     return false;
 }
 
-/* A query that fails is not reported: the checks of tables ask the same, and do. */
-static void check_sequence_dumps(struct ls_doctor *d)
+static bool has_newer_server(struct ls_doctor *d)
 {
-    struct dump_options o = {.locks_tables = true, .adds_locks = true};
+    LS_EACH_NODE (n, d->cluster) {
+        if (ls_server_series_number(ls_ctl_variable(n, "version")) > LOADING_SERIES) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* A query that fails is not reported: the checks of tables ask the same, and do. */
+static void warn_of_databases(struct ls_doctor *d, const char *query, const char *fix,
+                              const char *what)
+{
     struct ls_ctl_node *n = ls_doctor_first_synced(d);
 
-    (void)ls_ctl_option_files_read(note_setting, &o, NULL); /* main() has reported errors */
-    if (n == NULL || !has_unpatched_node(d) ||
-        ((o.is_one_transaction || !o.locks_tables) && !o.adds_locks)) {
+    if (n == NULL) {
         return;
     }
     n->timeout_us = d->timeout_us;
-    json_auto_t *rows = ls_ctl_rows(n, SEQUENCES);
+    json_auto_t *rows = ls_ctl_rows(n, "%s", query);
     n->timeout_us = ls_ctl_common.timeout_us;
     const json_t *row = json_array_get(rows, 0);
 
     if (row != NULL && !ls_ctl_json_is(row, "count", "0")) {
-        ls_doctor_report(
-            d, NULL, LS_DOCTOR_WARNING,
+        ls_doctor_report(d, NULL, LS_DOCTOR_WARNING, fix, "The database %s%s %s",
+                         ls_ctl_json_get(row, "first"),
+                         ls_ctl_json_is(row, "count", "1") ? " has" : " and others have", what);
+    }
+}
+
+static void check_sequence_dumps(struct ls_doctor *d)
+{
+    struct dump_options o = {.locks_tables = true, .adds_locks = true};
+
+    (void)ls_ctl_option_files_read(note_setting, &o, NULL); /* main() has reported errors */
+    if (has_unpatched_node(d) && ((o.locks_tables && !o.is_one_transaction) || o.adds_locks)) {
+        warn_of_databases(
+            d, SEQUENCES,
             "Give mariadb-dump the options `--single-transaction --skip-add-locks` wherever it "
             "runs. On this machine, put the lines `single-transaction` and `skip-add-locks` into "
             "the group `[mariadb-dump]` of an option file.",
-            "The database %s%s a sequence, which a node without patches does not lock. With its "
-            "default options, mariadb-dump fails there with error 1235.",
-            ls_ctl_json_get(row, "first"),
-            ls_ctl_json_is(row, "count", "1") ? " has" : " and others have");
+            "a sequence, which a node without patches does not lock. With its "
+            "default options, mariadb-dump fails there with error 1235.");
+    } else if (has_newer_server(d) && o.adds_locks) {
+        warn_of_databases(
+            d, DRAWING_DEFAULTS,
+            "Give mariadb-dump the option `--skip-add-locks` wherever it runs. On this machine, "
+            "put the line `skip-add-locks` into the group `[mariadb-dump]` of an option file. Load "
+            "an existing dump without its lines that begin with `LOCK TABLES`.",
+            "a column whose default draws from a sequence. With MariaDB 11.8, the load of a "
+            "default "
+            "dump of it can fail with error 1100.");
     }
 }
 

@@ -7,7 +7,10 @@
  * A dump locks sequences for reading. Its load locks one table at a time for writing, and the
  * server then refuses an INSERT if a default draws from a sequence, which it has not locked. So
  * such a statement takes those sequences as an INSERT does, which keeps no other session from
- * drawing. Any other lock for writing stays refused. */
+ * drawing. Any other lock for writing stays refused.
+ *
+ * MariaDB 11.8.10 adds a default's sequences inside open_tables(), before the first call that we
+ * see, and has no function for it. There the INSERT still fails, and doctor warns of that. */
 #ifndef LS_PROVIDER_MARIADB_HOOKS_SEQUENCE_LOCKS_H
 #define LS_PROVIDER_MARIADB_HOOKS_SEQUENCE_LOCKS_H
 
