@@ -406,6 +406,16 @@ INLINE void check_objects()
     FIELD(ls_parsed, table, LEX, query_tables);
     FIELD(ls_parsed, routine_count, LEX, sroutines.records);
     FIELD(ls_server_table_use, next, TABLE_LIST, next_global);
+    FIELD(ls_server_time, year, MYSQL_TIME, year);
+    FIELD(ls_server_time, month, MYSQL_TIME, month);
+    FIELD(ls_server_time, day, MYSQL_TIME, day);
+    FIELD(ls_server_time, hour, MYSQL_TIME, hour);
+    FIELD(ls_server_time, minute, MYSQL_TIME, minute);
+    FIELD(ls_server_time, second, MYSQL_TIME, second);
+    FIELD(ls_server_time, microseconds, MYSQL_TIME, second_part);
+    FIELD(ls_server_time, is_negative, MYSQL_TIME, neg);
+    FIELD(ls_server_time, type, MYSQL_TIME, time_type);
+    WHOLE(ls_server_time, "==", MYSQL_TIME);
     FIELD(ls_server_cache, position, IO_CACHE, pos_in_file);
     FIELD(ls_server_cache, limit, IO_CACHE, end_of_file);
     FIELD(ls_server_gtid_counter, drawn, Wsrep_gtid_server, m_seqno);
