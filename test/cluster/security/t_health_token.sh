@@ -86,7 +86,7 @@ expect "nor does a link to a file of root" both_are 200
 must ctl_exits 0 2 drain --timeout 0 --yes
 expect "drain replaces it" both_are 503
 must ctl_exits 0 2 undrain
-must as_server touch "$flag"
+must install -o "$(stat -c %U "$(node_dir 2)/data")" /dev/null "$flag"
 expect "the server's user can drain" both_are 503
 
 say "  HAProxy"
