@@ -9,6 +9,7 @@ must keys_table 1 t.k
 # stale N: how many of N rows written on server 1 are not there yet on 2 or 3 when the commit returns.
 stale() {
     local i seen missing=0
+    : >"$LS_WORK/answers" # the client empties it only later, and it has the answers of the last call
     exec 8> >(client 1 --batch --skip-column-names --unbuffered >"$LS_WORK/answers" 2>&1)
     for i in $(seq "$1"); do
         echo "INSERT INTO t.k VALUES ('$2-$i'); SELECT 'done $i';" >&8
