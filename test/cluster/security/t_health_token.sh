@@ -93,6 +93,6 @@ say "  HAProxy"
 must "$(ctl_program)" --no-defaults haproxy a=127.0.0.1 >"$LS_WORK/printed.cfg"
 unshare --net --mount sh -ec "mount -t tmpfs none /run; mkdir /run/haproxy; exec haproxy -db -f $LS_WORK/printed.cfg" >/dev/null 2>&1 9>&- &
 proxy=$!
-is_confined() { [ "$(ps -o uid= "$proxy" | xargs) $(readlink "/proc/$proxy/root")" = "$(id -u haproxy) /var/lib/haproxy" ]; }
+is_confined() { [ "$(ps -o uid= "$proxy" | xargs)" = "$(id -u haproxy)" ] && [ "/proc/$proxy/root" -ef /var/lib/haproxy ]; }
 expect "runs as its user, in its chroot" wait_until 10 is_confined
 kill "$proxy"
