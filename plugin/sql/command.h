@@ -12,7 +12,7 @@ enum ls_command ls_command_of(const struct ls_statement *st);
 /* Whether the result of the statement can depend on session variables that the server does not
  * replicate. ENABLE KEYS and DISABLE KEYS, which a dump sends under LOCK TABLES, do not. */
 bool ls_command_takes_settings(const struct ls_statement *st);
-/* Whether it makes a table anew from its stored definition. A full-text index then gets the stop
+/* Whether it recreates a table from its stored definition. A full-text index then gets the stop
  * words of the session. */
 bool ls_command_recreates(const struct ls_statement *st);
 

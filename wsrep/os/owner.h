@@ -1,4 +1,4 @@
-/* Who has made a file. */
+/* Checks the owner of a file. */
 #ifndef LS_OS_OWNER_H
 #define LS_OS_OWNER_H
 
