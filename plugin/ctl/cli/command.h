@@ -64,4 +64,11 @@ extern struct ls_ctl_common ls_ctl_common;
 /* The table in plugin/ctl/commands.c, in the order of the help; NULL ends it. */
 extern const struct ls_ctl_command *const ls_ctl_commands[];
 
+/* The commands for one job: those of that table from `first` up to the next group's. */
+struct ls_ctl_command_group {
+    const char *title; /* NULL ends the table */
+    const struct ls_ctl_command *first;
+};
+extern const struct ls_ctl_command_group ls_ctl_command_groups[];
+
 #endif

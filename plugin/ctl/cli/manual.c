@@ -344,6 +344,17 @@ static void print_command(const struct ls_ctl_command *c, enum format f)
     free(text);
 }
 
+/* The title of the group that begins with this command; NULL if none does. */
+static const char *group_begun_by(const struct ls_ctl_command *c)
+{
+    const struct ls_ctl_command_group *g = ls_ctl_command_groups;
+
+    while (g->title != NULL && g->first != c) {
+        g++;
+    }
+    return g->title;
+}
+
 void ls_ctl_print_help(const struct ls_ctl_command *command, const char *family)
 {
     if (command != NULL) {
@@ -355,8 +366,13 @@ void ls_ctl_print_help(const struct ls_ctl_command *command, const char *family)
         return;
     }
     puts("Usage: lockstepctl COMMAND [OPTION...] [ARGUMENT...]");
-    print_heading("Commands", false, HELP);
+    if (family != NULL) {
+        print_heading("Commands", false, HELP);
+    }
     for (const struct ls_ctl_command *const *c = ls_ctl_commands; *c != NULL; c++) {
+        if (family == NULL && group_begun_by(*c) != NULL) {
+            print_heading(group_begun_by(*c), false, HELP);
+        }
         if (family == NULL || ls_ctl_in_family(*c, family)) {
             print_entry((*c)->name, (*c)->summary, HELP);
         }
@@ -374,11 +390,14 @@ void ls_ctl_print_help(const struct ls_ctl_command *command, const char *family)
 
 static void print_index(void)
 {
-    putchar('\n');
+    puts("\n| To | Commands |\n|---|---|");
     for (const struct ls_ctl_command *const *c = ls_ctl_commands; *c != NULL; c++) {
         LS_AUTO char *link = link_to((*c)->name);
 
-        printf("%s%s\n", link, c[1] != NULL ? "," : "");
+        if (group_begun_by(*c) != NULL) {
+            printf("| %s | ", group_begun_by(*c));
+        }
+        printf("%s%s", link, c[1] != NULL && group_begun_by(c[1]) == NULL ? ", " : " |\n");
     }
 }
 

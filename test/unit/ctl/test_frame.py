@@ -32,13 +32,22 @@ class Frame(unittest.TestCase):
         return result
 
     def test_every_command_has_help_and_a_section_in_the_man_page(self):
-        listed = ctl("--help").stdout.split("Commands:\n")[1].split("\n\n")[0]
+        listed = ctl("--help").stdout.split("General options:\n")[0]
         names = re.findall(r"^  (\S+(?: \S+)?)(?:  |$)", listed, re.M)
         man = ctl("--generate", "man").stdout
         self.assertIn("status", names)
         for name in names:
             self.assertTrue(ctl(*name.split(), "--help").stdout.startswith(f"Usage: lockstepctl {name} "), name)
             self.assertIn(f"\n.SS {name}\n", man)
+
+    def test_the_help_groups_the_commands_by_job(self):
+        blocks = ctl("--help").stdout.split("\n\nGeneral options:\n")[0].split("\n\n")[1:]
+        groups = {b.split("\n")[0]: re.findall(r"^  (\S+(?: \S+)?)(?:  |$)", b, re.M) for b in blocks}
+        self.assertIn("init", groups["Set up a cluster:"])
+        self.assertIn("restore", groups["Back up and restore:"])
+        self.assertEqual([name for names in groups.values() for name in names],
+                         re.findall(r"^\.SS (.*)", ctl("--generate", "man").stdout, re.M))
+        self.assertLessEqual(max(len(names) for names in groups.values()), 10)
 
     def test_invalid_arguments_are_one_line(self):
         for pattern, *args in (("No command",), ("Did you mean 'status'", "staus"), ("second word", "tls"),
