@@ -89,13 +89,14 @@ class Meter:
 class Turns:
     """The measurements behind one figure."""
 
-    def __init__(self) -> None:
+    def __init__(self, attempts: int = ATTEMPTS) -> None:
+        self.attempts = attempts
         self.kept: list[Disturbance] = []
 
     def take(self, measure: Callable[..., T], *arguments: object) -> T:
         """Measures, and again while that was disturbed. If every attempt was, the calmest counts."""
         attempts = []
-        for _ in range(ATTEMPTS):
+        for _ in range(self.attempts):
             meter = Meter()
             result = measure(*arguments)
             attempts.append((meter.read(), result))
