@@ -25,6 +25,8 @@ struct ls_relay {
     struct ls_tcp_listener *listener; /* donor */
     struct ls_local_addresses script; /* joiner: where it may listen */
     size_t next_address;
+    unsigned attempts;  /* joiner: to connect from the reserved port */
+    bool warned;        /* donor: of a connection from another port */
     int64_t connect_us; /* joiner: the next attempt */
     int64_t hold_us;    /* joiner: the first stream is held back until then; 0: not begun */
     bool touched;       /* joiner: the script may have had a connection */

@@ -1,8 +1,10 @@
 /* The script's side of a tunnel. On the donor, each connection to a loopback port opens a stream.
- * On the joiner, each stream gets a connection to the port that the script has announced. */
+ * On the joiner, each stream gets a connection to the port that the script has announced.
+ * With a reserved port, the source port proves that a connection is of the server's user. */
 #include "sst/transport/internal.h"
 
 #include "wsrep/base/alloc.h"
+#include "wsrep/base/logger.h"
 #include "wsrep/os/clock.h"
 
 #include <stdio.h>
@@ -16,7 +18,7 @@
 struct local {
     struct ls_tunnel *tunnel;
     struct ls_stream *stream;
-    struct ls_tcp *tcp;
+    struct ls_tcp *tcp; /* NULL: see free_source() */
     bool connecting;
     bool reading;
     bool blocked;
@@ -49,6 +51,15 @@ void ls_relay_close_streams(struct ls_tunnel *t)
     }
 }
 
+/* The donor's script connects again from the same port to the same port, which needs this
+ * connection gone on both sides. It reads no answer. The stream stays until the joiner ends it. */
+static void free_source(struct local *l)
+{
+    ls_tcp_reset_on_close(l->tcp);
+    ls_tcp_close(l->tcp);
+    l->tcp = NULL;
+}
+
 static void local_readable(void *ctx)
 {
     struct local *l = ctx;
@@ -70,6 +81,9 @@ static void local_readable(void *ctx)
     }
     if (rc == LS_E_CLOSED && !t->relay.draining) {
         ls_session_end(&t->session, l->stream);
+        if (t->opt.donor && t->opt.reserved_port != 0) {
+            free_source(l);
+        }
     } else if (rc != LS_OK && rc != LS_E_BUSY) {
         close_stream(t, l->stream);
     }
@@ -109,9 +123,31 @@ static struct local *add_local(struct ls_tunnel *t, struct ls_stream *stream)
     return l;
 }
 
+static bool is_script(const struct ls_tunnel *t, const struct ls_tcp *tcp)
+{
+    struct ls_address peer;
+
+    return t->opt.reserved_port == 0 ||
+           (ls_address_parse(ls_tcp_peer(tcp), 0, &peer, NULL) == LS_OK &&
+            peer.port == t->opt.reserved_port);
+}
+
 static void accepted(void *ctx, struct ls_tcp *tcp)
 {
     struct ls_tunnel *t = ctx;
+
+    if (!is_script(t, tcp)) {
+        if (!t->relay.warned) {
+            ls_warn(
+                "Refusing a connection from %s to the SST for %s: it is not from the SST script. "
+                "The SST goes on. Check what runs on this machine",
+                ls_tcp_peer(tcp), t->opt.peer);
+        }
+        t->relay.warned = true;
+        ls_tcp_reset_on_close(tcp);
+        ls_tcp_close(tcp);
+        return;
+    }
     bool open = t->status.failure[0] == '\0' && !t->session.bye;
     struct ls_stream *stream = open ? ls_session_open(&t->session) : NULL;
 
@@ -127,7 +163,8 @@ static void accepted(void *ctx, struct ls_tcp *tcp)
     ls_tcp_set_callbacks(tcp, &local_callbacks, l);
 }
 
-/* The script gets an address of the joiner's family, because its options may name that. */
+/* The script gets an address of the joiner's family, because its options may name that. A port is
+ * reserved for IPv4 alone. */
 enum ls_rc ls_relay_start(struct ls_tunnel *t, struct ls_address *listening, struct ls_error *err)
 {
     const struct ls_address *joiner = &t->opt.request.address;
@@ -138,7 +175,7 @@ enum ls_rc ls_relay_start(struct ls_tunnel *t, struct ls_address *listening, str
         ls_local_addresses_of(joiner->host, joiner->port, &r->script);
         return LS_OK;
     }
-    if (strchr(joiner->host, ':') == NULL ||
+    if (strchr(joiner->host, ':') == NULL || t->opt.reserved_port != 0 ||
         ls_tcp_listen(t->loop, host, 0, accepted, t, &r->listener, NULL) != LS_OK) {
         host = "127.0.0.1";
         enum ls_rc rc = ls_tcp_listen(t->loop, host, 0, accepted, t, &r->listener, err);
@@ -169,6 +206,21 @@ static bool may_connect(struct ls_tunnel *t, const struct ls_stream *stream, int
                                             (stream->next != NULL && stream->next->head != NULL));
 }
 
+/* Each attempt has another source address, because the last one may be in TIME_WAIT. The script
+ * itself has 127.0.0.1. */
+static enum ls_rc dial(struct ls_tunnel *t, struct local *l, struct ls_error *err)
+{
+    struct ls_relay *r = &t->relay;
+    const char *script = r->script.addresses[r->next_address];
+    char from[LS_TCP_ADDR_SIZE];
+
+    if (t->opt.reserved_port == 0) {
+        return ls_tcp_connect(t->loop, script, NULL, &local_callbacks, l, &l->tcp, err);
+    }
+    snprintf(from, sizeof(from), "127.0.1.%u:%u", 1 + r->attempts++ % 254, t->opt.reserved_port);
+    return ls_tcp_connect_reserved(t->loop, script, from, &local_callbacks, l, &l->tcp, err);
+}
+
 static void connect_local(struct ls_tunnel *t, struct ls_stream *stream)
 {
     struct ls_relay *r = &t->relay;
@@ -176,8 +228,7 @@ static void connect_local(struct ls_tunnel *t, struct ls_stream *stream)
     struct ls_error err = {0};
 
     l->connecting = r->touched = true;
-    if (ls_tcp_connect(t->loop, r->script.addresses[r->next_address], NULL, &local_callbacks, l,
-                       &l->tcp, &err) != LS_OK) {
+    if (dial(t, l, &err) != LS_OK) {
         local_connected(l, LS_E_IO, err.text);
         return;
     }
@@ -232,6 +283,12 @@ void ls_relay_pump(struct ls_tunnel *t)
             connect_local(t, stream);
         }
         if (l == NULL || l->connecting) {
+            continue;
+        }
+        if (l->tcp == NULL) {
+            if (stream->peer_ended || stream->peer_reset) {
+                close_stream(t, stream);
+            }
             continue;
         }
         if (!deliver(t, l)) {

@@ -12,7 +12,7 @@
 #include <strings.h>
 
 #define HOST_PORT_SIZE (LS_HOST_SIZE + 16)
-#define VALUE_SIZE 32 /* longer values are only tested for being set */
+#define VALUE_SIZE 256 /* longer values are only tested for being set */
 
 enum ls_script_method ls_script_method_of(const char *name)
 {
@@ -199,6 +199,27 @@ static uint32_t unless_encrypted(const struct ls_script_options *o, enum ls_scri
 uint32_t ls_script_plain_methods(const struct ls_script_options *o)
 {
     return unless_encrypted(o, LS_SCRIPT_MARIABACKUP) | unless_encrypted(o, LS_SCRIPT_RSYNC);
+}
+
+uint16_t ls_script_source_port(const char *sst)
+{
+    static const char source[] = "sourceport=";
+    const char *const groups[] = {sst, NULL};
+    char value[VALUE_SIZE], *rest = value;
+    unsigned long port = 0;
+    bool shares = false;
+
+    if (find(groups, "transferfmt", value) && strcmp(value, "nc") == 0) {
+        return 0;
+    }
+    (void)find(groups, "sockopt", value);
+    for (const char *option; (option = strsep(&rest, ",")) != NULL;) {
+        shares = shares || strcmp(option, "reuseport") == 0;
+        if (strncmp(option, source, strlen(source)) == 0) {
+            port = strtoul(option + strlen(source), NULL, 10);
+        }
+    }
+    return shares && port <= UINT16_MAX ? (uint16_t)port : 0;
 }
 
 static bool has_stunnel_in(const char *dirs)

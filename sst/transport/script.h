@@ -58,6 +58,10 @@ enum ls_script_tls ls_script_tls(const struct ls_script_options *o, enum ls_scri
 /* The methods that do not provably encrypt with these options. */
 uint32_t ls_script_plain_methods(const struct ls_script_options *o);
 
+/* The port from which mariabackup's script connects, and the only one from which it accepts, if
+ * `sockopt` lets a reservation of that port stand beside it. Otherwise 0. `sst` is that group. */
+uint16_t ls_script_source_port(const char *sst);
+
 /* The joiner's rsync daemon runs, and no donor has reported that the SST is complete. */
 bool ls_script_rsync_waits(const char *data_dir);
 

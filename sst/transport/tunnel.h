@@ -18,6 +18,7 @@ struct ls_tunnel_options {
     struct ls_script_request request; /* the joiner's */
     char peer[LS_NAME_SIZE];          /* for the log */
     int64_t timeout_us;               /* donor: how long it may be without a connection */
+    uint16_t reserved_port; /* the source of each connection to or from the script; 0: any */
 };
 
 struct ls_tunnel_status {

@@ -123,6 +123,23 @@ enum ls_rc ls_listen_open_ipv6(uint16_t port, int backlog, int *fd, struct ls_er
                     : ls_error_errno(err, errno, "cannot listen on '[::]:%u'", (unsigned)port);
 }
 
+/* Without SO_REUSEADDR, which would share the port with any user. */
+enum ls_rc ls_listen_reserve(uint16_t port, int *fd, struct ls_error *err)
+{
+    const union address any = {.v4 = {.sin_family = AF_INET, .sin_port = htons(port)}};
+    const int on = 1;
+
+    *fd = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
+    if (*fd >= 0 && setsockopt(*fd, SOL_SOCKET, SO_REUSEPORT, &on, sizeof(on)) == 0 &&
+        bind(*fd, &any.any, sizeof(any.v4)) == 0) {
+        return LS_OK;
+    }
+    const enum ls_rc rc = ls_error_errno(err, errno, "cannot reserve port %u", (unsigned)port);
+    ls_listen_close(*fd);
+    *fd = -1;
+    return rc;
+}
+
 bool ls_listen_is_unused(const char *host, uint16_t port)
 {
     struct addrinfo hints = {.ai_family = AF_UNSPEC, .ai_socktype = SOCK_STREAM};

@@ -16,6 +16,9 @@ enum ls_rc ls_listen_open(const char *host, uint16_t port, int backlog, int *fd,
 /* Opens such a descriptor for all IPv6 addresses and no IPv4 one, beside a socket that has this
  * port for IPv4. */
 enum ls_rc ls_listen_open_ipv6(uint16_t port, int backlog, int *fd, struct ls_error *err);
+/* Reserves a port on all IPv4 addresses until the descriptor is closed. Only this user's sockets
+ * with SO_REUSEPORT can then listen at it, or connect from it. */
+enum ls_rc ls_listen_reserve(uint16_t port, int *fd, struct ls_error *err);
 /* Whether host is an address of this machine, and no process listens at that port of it. Nothing is
  * sent. */
 bool ls_listen_is_unused(const char *host, uint16_t port);

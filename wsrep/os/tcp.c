@@ -276,24 +276,41 @@ static bool is_loopback(const struct sockaddr_storage *ss)
 }
 
 /* Leaves the port to connect(), which can reuse one that is in use towards another address. */
-static void bind_source(int fd, const char *from, const struct sockaddr_storage *to)
+static int bind_host(int fd, const char *from, const struct sockaddr_storage *to)
 {
     struct sockaddr_storage ss;
     char text[LS_TCP_ADDR_SIZE];
     int on = 1;
     socklen_t len;
 
-    if (!ls_address_format(from, 0, text, sizeof(text)) || !parse_numeric(text, &ss, &len) ||
-        ss.ss_family != to->ss_family || is_loopback(&ss) != is_loopback(to)) {
-        return;
+    if (from == NULL || !ls_address_format(from, 0, text, sizeof(text)) ||
+        !parse_numeric(text, &ss, &len) || ss.ss_family != to->ss_family ||
+        is_loopback(&ss) != is_loopback(to)) {
+        return 0;
     }
     (void)setsockopt(fd, IPPROTO_IP, IP_BIND_ADDRESS_NO_PORT, &on, sizeof(on));
     (void)bind(fd, (struct sockaddr *)&ss, len);
+    return 0;
 }
 
-enum ls_rc ls_tcp_connect(struct ls_loop *loop, const char *addr, const char *from,
-                          const struct ls_tcp_callbacks *cb, void *ctx, struct ls_tcp **out,
-                          struct ls_error *err)
+static int bind_reserved(int fd, const char *from, const struct sockaddr_storage *to)
+{
+    struct sockaddr_storage ss;
+    socklen_t len;
+
+    if (!parse_numeric(from, &ss, &len) || ss.ss_family != to->ss_family) {
+        return EAFNOSUPPORT;
+    }
+    set_option(fd, SOL_SOCKET, SO_REUSEPORT, 1);
+    return bind(fd, (struct sockaddr *)&ss, len) == 0 ? 0 : errno;
+}
+
+/* Binds the source of a connection. Returns 0, or the errno with which the connection fails. */
+typedef int bind_fn(int fd, const char *from, const struct sockaddr_storage *to);
+
+static enum ls_rc dial(struct ls_loop *loop, const char *addr, bind_fn *bind_source,
+                       const char *from, const struct ls_tcp_callbacks *cb, void *ctx,
+                       struct ls_tcp **out, struct ls_error *err)
 {
     struct sockaddr_storage ss;
     socklen_t len;
@@ -316,15 +333,28 @@ enum ls_rc ls_tcp_connect(struct ls_loop *loop, const char *addr, const char *fr
     ls_sockaddr_format((struct sockaddr *)&ss, len, t->peer_host, sizeof(t->peer_host), t->peer,
                        sizeof(t->peer));
     t->connecting = true;
-    if (from != NULL) {
-        bind_source(fd, from, &ss);
-    }
-    if (connect(fd, (struct sockaddr *)&ss, len) != 0 && errno != EINPROGRESS && errno != EINTR) {
+    t->connect_errno = bind_source(fd, from, &ss);
+    if (t->connect_errno == 0 && connect(fd, (struct sockaddr *)&ss, len) != 0 &&
+        errno != EINPROGRESS && errno != EINTR) {
         t->connect_errno = errno; /* a closed port on loopback, usually */
     }
     update_poll(t);
     *out = t;
     return LS_OK;
+}
+
+enum ls_rc ls_tcp_connect(struct ls_loop *loop, const char *addr, const char *from,
+                          const struct ls_tcp_callbacks *cb, void *ctx, struct ls_tcp **out,
+                          struct ls_error *err)
+{
+    return dial(loop, addr, bind_host, from, cb, ctx, out, err);
+}
+
+enum ls_rc ls_tcp_connect_reserved(struct ls_loop *loop, const char *addr, const char *from,
+                                   const struct ls_tcp_callbacks *cb, void *ctx,
+                                   struct ls_tcp **out, struct ls_error *err)
+{
+    return dial(loop, addr, bind_reserved, from, cb, ctx, out, err);
 }
 
 void ls_tcp_set_callbacks(struct ls_tcp *t, const struct ls_tcp_callbacks *cb, void *ctx)

@@ -56,6 +56,10 @@ void ls_tcp_listener_close(struct ls_tcp_listener *l); /* NULL is allowed */
 enum ls_rc ls_tcp_connect(struct ls_loop *loop, const char *addr, const char *from,
                           const struct ls_tcp_callbacks *cb, void *ctx, struct ls_tcp **out,
                           struct ls_error *err);
+/* The same from a numeric "host:port", whose port this user has reserved: see listen.h. */
+enum ls_rc ls_tcp_connect_reserved(struct ls_loop *loop, const char *addr, const char *from,
+                                   const struct ls_tcp_callbacks *cb, void *ctx,
+                                   struct ls_tcp **out, struct ls_error *err);
 void ls_tcp_set_callbacks(struct ls_tcp *t, const struct ls_tcp_callbacks *cb, void *ctx);
 
 /* Turns TLS on. Call it once connected, before the first byte is read or written. accepted: the

@@ -254,9 +254,9 @@ char *ls_setup_settings_text(const struct ls_setup_member *m, const char *peers,
     struct ls_ctl_buf b = {0};
 
     ls_setup_settings_add_heading(&b);
-    ls_ctl_buf_add(&b, LS_SETUP_SCRIPT_GROUP LINE LINE "\n", "ssl-mode", "DISABLED", "sockopt",
-                   LS_SETUP_SOCKOPT);
-    ls_ctl_buf_add(&b, "[mysqld]\n");
+    ls_ctl_buf_add(&b, LS_SETUP_SCRIPT_GROUP LINE, "ssl-mode", "DISABLED");
+    ls_setup_secrecy_add_sockopt(&b);
+    ls_ctl_buf_add(&b, "\n[mysqld]\n");
     if (bootstraps) {
         ls_ctl_buf_add(&b, "wsrep_new_cluster # until 'lockstepctl init' has finished\n");
     }

@@ -13,6 +13,8 @@
 #include <string.h>
 
 #define LOOPBACK "127.0.0.1"
+#define SOCKOPT_START "bind=" LOOPBACK ",reuseport,sourceport="
+#define SST_PORT 4444
 
 /* skip-ssl is a choice too. */
 static void note_own_tls(const struct ls_ctl_setting *s, void *has_own)
@@ -38,7 +40,8 @@ void ls_setup_secrecy_add_certificate(struct ls_ctl_buf *b)
     }
 }
 
-void ls_setup_secrecy_add_receiver(struct ls_ctl_buf *b)
+/* The port that the operator has chosen for the joiner's script, or 0. */
+static uint16_t own_sst_port(void)
 {
     LS_AUTO char *own = ls_ctl_server_setting("wsrep-sst-receive-address");
     struct ls_address given = {0};
@@ -46,8 +49,22 @@ void ls_setup_secrecy_add_receiver(struct ls_ctl_buf *b)
     if (own != NULL) {
         (void)ls_address_parse_setting(own, 0, &given, NULL);
     }
-    LS_AUTO char *address =
-        given.port != 0 ? ls_ctl_format(LOOPBACK ":%u", given.port) : ls_ctl_format(LOOPBACK);
+    return given.port;
+}
+
+void ls_setup_secrecy_add_sockopt(struct ls_ctl_buf *b)
+{
+    const uint16_t own = own_sst_port();
+    LS_AUTO char *value = ls_ctl_format(SOCKOPT_START "%u", own != 0 ? own : SST_PORT);
+
+    ls_setup_settings_add(b, "sockopt", value);
+}
+
+void ls_setup_secrecy_add_receiver(struct ls_ctl_buf *b)
+{
+    const uint16_t own = own_sst_port();
+    LS_AUTO char *address = own != 0 ? ls_ctl_format(LOOPBACK ":%u", own) : ls_ctl_format(LOOPBACK);
+
     ls_setup_settings_add(b, "wsrep_sst_receive_address", address);
 }
 
@@ -56,9 +73,10 @@ bool ls_setup_secrecy_binds_sst(const struct ls_ctl_setting *s)
     if (s->value == NULL || !ls_file_is_same(s->path, ls_setup_settings_path())) {
         return false;
     }
-    return strcmp(s->name, "sockopt") == 0 ? strcmp(s->value, LS_SETUP_SOCKOPT) == 0
-                                           : strcmp(s->name, "wsrep-sst-receive-address") == 0 &&
-                                                 strncmp(s->value, LOOPBACK, strlen(LOOPBACK)) == 0;
+    return strcmp(s->name, "sockopt") == 0
+               ? strncmp(s->value, SOCKOPT_START, strlen(SOCKOPT_START)) == 0
+               : strcmp(s->name, "wsrep-sst-receive-address") == 0 &&
+                     strncmp(s->value, LOOPBACK, strlen(LOOPBACK)) == 0;
 }
 
 static void note_encryption(const struct ls_ctl_setting *s, void *encrypts)

@@ -8,9 +8,9 @@
 #include "plugin/ctl/cluster/node.h"
 
 #define LS_SETUP_LOG_KEYS "/etc/mysql/lockstep-log.keys"
-/* In [sst]. The donor's script takes it too, and connects to loopback in either family. */
-#define LS_SETUP_SOCKOPT "bind=localhost"
 
+/* The line for [sst]. The provider reserves its source port for the server's user. */
+void ls_setup_secrecy_add_sockopt(struct ls_ctl_buf *b);
 /* Lines for [mysqld]. The first adds none if the server has a certificate of its own. */
 void ls_setup_secrecy_add_certificate(struct ls_ctl_buf *b);
 void ls_setup_secrecy_add_receiver(struct ls_ctl_buf *b);

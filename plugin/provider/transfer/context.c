@@ -2,6 +2,7 @@
 #include "plugin/provider/transfer/context.h"
 
 #include "wsrep/base/alloc.h"
+#include "wsrep/os/listen.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -19,6 +20,9 @@ void ls_transfer_context_reset(struct ls_transfer_context *c, const char *donors
 void ls_transfer_context_destroy(struct ls_transfer_context *c)
 {
     ls_tunnel_destroy(c->transport.tunnel);
+    if (c->transport.reserved_port != 0) {
+        ls_listen_close(c->transport.reserved_fd);
+    }
     if (c->watch.estimates) {
         ls_thread_join(c->watch.estimator);
     }

@@ -51,6 +51,9 @@ struct ls_sst_transport {
     bool peer_known;
     bool ending; /* a thread waits for the donor's tunnel, and will destroy it */
     struct ls_tunnel *tunnel;
+    /* The scripts' source port, from the first SST on; 0: none. Of the thread that runs an SST. */
+    uint16_t reserved_port;
+    int reserved_fd;
 };
 
 /* See failed_donors.h. */

@@ -178,6 +178,25 @@ static void wait_for_space(struct ls_provider *p)
     }
 }
 
+/* Whoever has the script's port could take the script's place, or the donor's. */
+static void wait_for_port(struct ls_provider *p)
+{
+    const enum ls_script_method method = ls_script_method_of(ls_server_sst_method());
+    struct ls_error err = {0};
+
+    for (unsigned n = 0; ls_transport_reserve(p, method, &err) != LS_OK; n++) {
+        if (n % PROGRESS_EVERY == 0) {
+            ls_warn("This node waits before it requests an SST: %s. Stop the program that has the "
+                    "port, or stop the server",
+                    err.text);
+        }
+        if (!wait_to_begin(p, RETRY_US)) {
+            p->data.intact = true;
+            ls_fatal_abort(p, "The SST script's port is not free");
+        }
+    }
+}
+
 static void *ask_server(struct ls_provider *p, size_t *len)
 {
     void *req = NULL;
@@ -682,6 +701,7 @@ bool ls_joiner_fetch(struct ls_provider *p, const struct ls_join *join, int64_t 
     }
     bool before_storage = !ls_recover_storage_is_open();
     if (before_storage) {
+        wait_for_port(p);
         ls_outside_tables_begin(p);
     }
     void *req = ask_server(p, &len);

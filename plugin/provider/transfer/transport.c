@@ -11,6 +11,7 @@
 #include "wsrep/base/logger.h"
 #include "wsrep/base/text.h"
 #include "wsrep/os/clock.h"
+#include "wsrep/os/listen.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -154,6 +155,26 @@ struct ls_net_sst ls_transport_configure(struct ls_provider *p,
     return (struct ls_net_sst){methods, ls_watch_reported, expects, connected, not_connected, p};
 }
 
+/* The option files are read each time, as the script reads them. */
+enum ls_rc ls_transport_reserve(struct ls_provider *p, enum ls_script_method method,
+                                struct ls_error *err)
+{
+    struct ls_sst_transport *t = &p->transfer->transport;
+    uint16_t port = 0;
+    enum ls_rc rc =
+        method == LS_SCRIPT_MARIABACKUP ? ls_script_options_source_port(&port, err) : LS_OK;
+
+    if (rc != LS_OK || port == t->reserved_port) {
+        return rc;
+    }
+    if (t->reserved_port != 0) {
+        ls_listen_close(t->reserved_fd);
+    }
+    rc = port != 0 ? ls_listen_reserve(port, &t->reserved_fd, err) : LS_OK;
+    t->reserved_port = rc == LS_OK ? port : 0;
+    return rc;
+}
+
 /* `lock` is held. The tick looks the peer up from now on. */
 static struct ls_tunnel_options begin(struct ls_provider *p, bool donor,
                                       const struct ls_net_sst_id *id,
@@ -172,12 +193,13 @@ static struct ls_tunnel_options begin(struct ls_provider *p, bool donor,
     return opt;
 }
 
-static enum ls_rc start_tunnel(struct ls_provider *p, const struct ls_tunnel_options *opt,
+static enum ls_rc start_tunnel(struct ls_provider *p, struct ls_tunnel_options *opt,
                                struct ls_address *listening, struct ls_error *err)
 {
     struct ls_tunnel *tunnel;
-    enum ls_rc rc = ls_tunnel_create(opt, &tunnel, listening, err);
 
+    opt->reserved_port = p->transfer->transport.reserved_port;
+    enum ls_rc rc = ls_tunnel_create(opt, &tunnel, listening, err);
     ls_mutex_lock(&p->lock);
     p->transfer->transport.tunnel = tunnel;
     ls_mutex_unlock(&p->lock);
@@ -286,6 +308,13 @@ bool ls_transport_begin_donor(struct ls_provider *p, const struct ls_item *item,
             warn_if_plain(p, d);
         }
         ls_mutex_unlock(&p->lock);
+        if (rc == LS_OK && ls_transport_reserve(p, parsed.method, &err) != LS_OK) {
+            ls_error_log("SST failed: %s. The SST script needs that port. Stop the program that "
+                         "has it, or change sourceport in sockopt of [sst]",
+                         err.text);
+            end(p);
+            return false;
+        }
         if (rc == LS_OK && start_tunnel(p, &opt, &listening, &err) != LS_OK) {
             rc = LS_E_IO;
         }

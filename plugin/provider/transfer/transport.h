@@ -9,6 +9,7 @@
 #include "gcomm/net/sst.h"
 #include "gcomm/options/provider_options.h"
 #include "plugin/provider/order/queue.h"
+#include "sst/transport/script.h"
 #include "wsrep/api/wsrep_api.h"
 
 struct ls_provider;
@@ -18,6 +19,11 @@ struct ls_net_sst ls_transport_configure(struct ls_provider *p,
                                          const struct ls_provider_settings *s);
 /* On the replication engine's thread, every 10 ms. */
 void ls_transport_tick(struct ls_provider *p);
+
+/* Before the script of this method starts: reserves its source port, if it has one, so that no
+ * other user of this machine can reach the script or take its place. */
+enum ls_rc ls_transport_reserve(struct ls_provider *p, enum ls_script_method method,
+                                struct ls_error *err);
 
 /* Donor, before it sends data. False: with TLS, the method is not permitted, as logged. */
 bool ls_transport_permits(struct ls_provider *p, const struct ls_donation *d);

@@ -104,6 +104,19 @@ static void test_the_value_counts_that_the_script_takes(void **state)
     assert_int_equal(ls_script_tls(&o, LS_SCRIPT_MARIABACKUP), LS_SCRIPT_PLAIN);
 }
 
+static void test_a_source_port_counts_only_if_it_can_be_reserved(void **state)
+{
+    assert_int_equal(ls_script_source_port("--sockopt=bind=127.0.0.1,reuseport,sourceport=4444\n"),
+                     4444);
+    assert_int_equal(ls_script_source_port("--sockopt=x\n--sockopt=,sourceport=7,reuseport \r\n"),
+                     7);
+    assert_int_equal(ls_script_source_port("--sockopt=sourceport=4444\n"), 0);
+    assert_int_equal(ls_script_source_port("--sockopt=sourceport=70000,reuseport\n"), 0);
+    assert_int_equal(ls_script_source_port("--transferfmt=nc\n--sockopt=sourceport=7,reuseport"),
+                     0);
+    assert_int_equal(ls_script_source_port(""), 0);
+}
+
 static void test_the_joiner_connects_only_to_this_machine(void **state)
 {
     struct ls_local_addresses a;
@@ -125,6 +138,7 @@ int main(void)
         cmocka_unit_test(test_scripts_that_only_seem_to_encrypt_are_plain),
         cmocka_unit_test(test_files_for_one_role_prove_nothing),
         cmocka_unit_test(test_the_value_counts_that_the_script_takes),
+        cmocka_unit_test(test_a_source_port_counts_only_if_it_can_be_reserved),
         cmocka_unit_test(test_the_joiner_connects_only_to_this_machine),
     };
 

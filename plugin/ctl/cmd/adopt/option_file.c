@@ -19,9 +19,8 @@
 
 /* Donor and joiner must agree on these, and an invited node has the defaults. */
 static const char *const script_defaults[][2] = {
-    {"ssl-mode", "DISABLED"},     {"encrypt", "0"},          {"compressor", ""},
-    {"decompressor", ""},         {"streamfmt", "mbstream"}, {"transferfmt", "socat"},
-    {"sockopt", LS_SETUP_SOCKOPT}};
+    {"ssl-mode", "DISABLED"}, {"encrypt", "0"},          {"compressor", ""},
+    {"decompressor", ""},     {"streamfmt", "mbstream"}, {"transferfmt", "socat"}};
 #define SCRIPT_SETTINGS (sizeof(script_defaults) / sizeof(script_defaults[0]))
 
 bool ls_adopt_keeps_sst_method(const struct ls_ctl_node *n)
@@ -43,19 +42,20 @@ static void note_script_setting(const struct ls_ctl_setting *s, void *ctx)
     }
 }
 
-/* The first and the last are not the scripts' own defaults. */
+/* The first is not the scripts' own default. */
 static void add_script_group(struct ls_ctl_buf *b)
 {
     bool differs[SCRIPT_SETTINGS] = {0};
 
     (void)ls_ctl_option_files_read(note_script_setting, differs, NULL);
-    differs[0] = differs[SCRIPT_SETTINGS - 1] = true;
+    differs[0] = true;
     ls_ctl_buf_add(b, LS_SETUP_SCRIPT_GROUP);
     for (size_t i = 0; i < SCRIPT_SETTINGS; i++) {
         if (differs[i]) {
             ls_setup_settings_add(b, script_defaults[i][0], script_defaults[i][1]);
         }
     }
+    ls_setup_secrecy_add_sockopt(b);
 }
 
 /* An empty list would bootstrap at each start. For free(). */

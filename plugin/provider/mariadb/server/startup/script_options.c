@@ -64,6 +64,16 @@ enum ls_rc ls_script_options_plain_methods(uint32_t *out, struct ls_error *err)
     return rc;
 }
 
+enum ls_rc ls_script_options_source_port(uint16_t *out, struct ls_error *err)
+{
+    char *sst = NULL;
+    const enum ls_rc rc = ls_symbols.version != NULL ? print_group("sst", &sst, err) : LS_OK;
+
+    *out = rc == LS_OK && sst != NULL ? ls_script_source_port(sst) : 0;
+    free(sst);
+    return rc;
+}
+
 static void normalize_names(char *text)
 {
     bool in_name = true;

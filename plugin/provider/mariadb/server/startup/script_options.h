@@ -8,6 +8,8 @@
 
 /* The methods (enum ls_script_method) whose scripts do not provably encrypt. */
 enum ls_rc ls_script_options_plain_methods(uint32_t *out, struct ls_error *err);
+/* See ls_script_source_port(). */
+enum ls_rc ls_script_options_source_port(uint16_t *out, struct ls_error *err);
 /* The server's options from its files and its command line, and those of [sst], one a line, for
  * free(). Names are in lower case, with "-" for "_". NULL: they cannot be read. */
 char *ls_script_options_of_server(void);
