@@ -1,5 +1,5 @@
 # What a crash of 0.6.0 has left opens as it is, also with files of the binary log missing. If that release has already marked all
-# nodes as inconsistent, the changelog's steps bring the cluster back.
+# nodes as inconsistent, the manual's steps bring the cluster back.
 # shellcheck shell=bash source=test/cluster/upgrades.sh
 . "$(dirname "$0")/upgrades.sh"
 # shellcheck source=test/cluster/binlog.sh

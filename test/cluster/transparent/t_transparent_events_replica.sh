@@ -35,7 +35,7 @@ done
 must sql 1 "DROP EVENT t.tick; CREATE EVENT t.idle ON SCHEDULE EVERY 1 SECOND DO DO 0"
 sleep 2
 
-# A replica that comes from release 0.6.0 can stand at a claim's GTID. These are the changelog's steps.
+# A replica that comes from release 0.6.0 can stand at a claim's GTID. These are the manual's steps.
 has_failed() { client 3 --column-names -e 'SHOW SLAVE STATUS\G' | grep -q "Last_IO_Errno: 1236"; }
 has_moved() { [ "$(sql 3 "SELECT COUNT(*) FROM t.runs WHERE event = 'moved'")" = 1 ]; }
 must sql 3 "STOP SLAVE; SET GLOBAL gtid_strict_mode = ON; SET GLOBAL gtid_slave_pos = '$(sql 2 "SELECT WSREP_LAST_SEEN_GTID()")'; START SLAVE"
