@@ -248,6 +248,30 @@ static void check_read_lock(struct ls_lab *l, struct ls_lab_session *s)
 #undef LSN
 }
 
+/* Does not count the syncs for a node that is late. */
+static bool savepoints_sync(struct ls_lab *l, struct ls_lab_session *s, int node)
+{
+    const long long before = innodb_syncs(s) - ls_lab_number(l, node, "lockstep_managed_syncs");
+
+    for (int i = 0; i < COMMITS; i++) {
+        ls_lab_do(s, "BEGIN\nSAVEPOINT a\nINSERT INTO counted VALUES ()\nCOMMIT");
+    }
+    return innodb_syncs(s) - ls_lab_number(l, node, "lockstep_managed_syncs") - before >=
+           COMMITS / 2;
+}
+
+/* Starts node 3 without log_bin, where a savepoint would make the server commit in two phases. */
+static void check_savepoints(struct ls_lab *l)
+{
+    struct ls_lab_wait w = {.verdict = LS_LAB_FAILS, .why = "a savepoint costs a sync"};
+
+    ls_lab_launch(l, 3, "--skip-log-bin");
+    ls_lab_await_synced(l, "a node does not rejoin without log_bin");
+    struct ls_lab_session *s = ls_lab_open(l, 3);
+    while (savepoints_sync(l, s, 3) && ls_lab_waits(l, &w)) {
+    }
+}
+
 /* Other series keep InnoDB's sync. Without node 3, each commit falls back to it. */
 void ls_lab_check_single_sync(struct ls_lab *l)
 {
@@ -276,6 +300,9 @@ void ls_lab_check_single_sync(struct ls_lab *l)
         }
     }
     ls_lab_finish(other, 0, "a commit fails while a node is missing");
+    if (known) {
+        check_savepoints(l);
+    }
 }
 
 /* No option file names the domain, and after a full outage no donor does. */

@@ -5,6 +5,7 @@
 #include "plugin/provider/mariadb/hooks/binlog.h"
 #include "plugin/provider/mariadb/hooks/slots.h"
 #include "plugin/provider/mariadb/hooks/statement_end.h"
+#include "plugin/provider/mariadb/hooks/tc_log.h"
 #include "plugin/provider/mariadb/server/abi/series.h"
 #include "plugin/provider/mariadb/server/abi/server.h"
 #include "plugin/provider/mariadb/server/abi/symbols.h"
@@ -63,7 +64,7 @@ static int commit(uintptr_t a, uintptr_t b, uintptr_t c)
 
 static int prepare(uintptr_t a, uintptr_t b, uintptr_t c)
 {
-    if (ls_unsynced_commit_omits_prepare(a, b, c)) {
+    if (ls_unsynced_commit_omits_prepare(a, b, c) || ls_tc_log_omits_prepare(a, b, c)) {
         return 0;
     }
     ls_binlog_before_prepare();

@@ -22,6 +22,7 @@
 #include "plugin/provider/mariadb/hooks/stored_position.h"
 #include "plugin/provider/mariadb/hooks/sync_callback.h"
 #include "plugin/provider/mariadb/hooks/table_build.h"
+#include "plugin/provider/mariadb/hooks/tc_log.h"
 #include "plugin/provider/mariadb/server/abi/patches.h"
 #include "plugin/provider/mariadb/server/abi/symbols.h"
 #include "plugin/provider/mariadb/server/durability/innodb.h"
@@ -251,7 +252,17 @@ static const struct hook hooks[] = {
      .purpose = "Leaves out the prepare of a certified transaction, and so its sync. Keeps the "
                 "Xids of unreplicated ones apart from seqnos",
      .verified = "The filled and empty slots are those of the server's series",
-     .without = "With `log_bin`, commits keep InnoDB's sync",
+     .without = "With `log_bin` or a savepoint, commits keep InnoDB's sync",
+     .check = "single-sync"},
+    {.name = "tc-log",
+     .install = ls_hook_tc_log,
+     .stage = LS_HOOKS_ENGINES_UP,
+     .guarantees = LS_FOR_SINGLE_SYNC,
+     .replaces = "`TC_LOG_MMAP::log_and_order` and `unlog`",
+     .purpose = "Without `log_bin`, commits a transaction with a savepoint in one phase if it has "
+                "changed InnoDB alone",
+     .verified = "Exactly one slot of the exported virtual table has each function's address",
+     .without = "A savepoint costs up to two more syncs",
      .check = "single-sync"},
     {.name = "read-lock",
      .install = ls_hook_read_lock,

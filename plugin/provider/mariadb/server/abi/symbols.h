@@ -58,7 +58,7 @@ enum ls_guarantee {
 #define LS_FOR_PLUGINS (LS_FOR_DURABILITY | LS_FOR_LOCK_RETRY | LS_FOR_REDO)
 #define LS_FOR_OWN_SESSION (LS_FOR_DIGESTS | LS_FOR_EQUAL_DDL)
 
-/* MYSQL_BIN_LOG::log_and_order() */
+/* TC_LOG::log_and_order() */
 typedef int ls_server_log_commit(void *log, void *thd, unsigned long long xid, bool all,
                                  bool prepare_ordered, bool commit_ordered);
 /* A method that executes a statement. True: it has failed. */
@@ -140,6 +140,13 @@ typedef void ls_server_error_handler(unsigned code, const char *text, unsigned l
     VAR(LS_FOR_SEQUENCES, setval_table, "_ZTV16Item_func_setval", void)                            \
     VAR(LS_FOR_SEQUENCES, create_sequence_table, "_ZTV23Sql_cmd_create_sequence", void)            \
     VAR(LS_FOR_SEQUENCES, alter_sequence_table, "_ZTV22Sql_cmd_alter_sequence", void)              \
+    VAR(LS_FOR_SINGLE_SYNC, tc_log_table, "_ZTV11TC_LOG_MMAP", const void)                         \
+    VAR(LS_FOR_SINGLE_SYNC, tc_log_commit, "_ZN11TC_LOG_MMAP13log_and_orderEP3THDybbb",            \
+        ls_server_log_commit)                                                                      \
+    FN(LS_FOR_SINGLE_SYNC, tc_log_forget, "_ZN11TC_LOG_MMAP5unlogEmy", int, void *log,             \
+       unsigned long cookie, unsigned long long xid)                                               \
+    FN(LS_FOR_SINGLE_SYNC, count_recoverable, "_Z15ha_count_rw_2pcP3THDb", unsigned, void *thd,    \
+       bool all)                                                                                   \
     VAR(LS_FOR_BINLOG, binlog_table, "_ZTV13MYSQL_BIN_LOG", ls_server_log_commit *const)           \
     VAR(LS_FOR_BINLOG, log_commit, "_ZN13MYSQL_BIN_LOG13log_and_orderEP3THDybbb",                  \
         ls_server_log_commit)

@@ -37,13 +37,17 @@ bool ls_unsynced_commit_knows_layout(void)
     return atomic_load(&knows_layout);
 }
 
+static bool is_for_all(uintptr_t b, uintptr_t c)
+{
+    return (uint8_t)(ls_series()->has_participants ? b : c) != 0;
+}
+
 /* The server also commits and prepares each statement inside a transaction. */
 static bool ends_transaction(void *connection, uintptr_t b, uintptr_t c, const char *state)
 {
     const struct ls_symbols *s = &ls_symbols;
-    bool all = (uint8_t)(ls_series()->has_participants ? b : c) != 0;
 
-    return (all || s->test_options(connection, OPTIONS_OF_TRANSACTION) == 0) &&
+    return (is_for_all(b, c) || s->test_options(connection, OPTIONS_OF_TRANSACTION) == 0) &&
            strcmp(s->transaction_state(connection), state) == 0;
 }
 
@@ -56,18 +60,27 @@ void ls_unsynced_commit_before(uintptr_t a, uintptr_t b, uintptr_t c)
     }
 }
 
-/* A transaction is "preparing" only once it is certified. InnoDB commits an active transaction as
- * it does a prepared one, and every recovery rolls it back. */
+/* A transaction is "preparing" only once it is certified. */
+void *ls_unsynced_commit_certified(uintptr_t a, uintptr_t b, uintptr_t c, bool *all)
+{
+    void *connection = ls_symbols.transaction_state != NULL ? ls_server_connection() : NULL;
+
+    *all = is_for_all(b, c);
+    return connection != NULL && (uintptr_t)connection == (ls_series()->has_participants ? a : b) &&
+                   ends_transaction(connection, b, c, "preparing")
+               ? connection
+               : NULL;
+}
+
+/* InnoDB commits an active transaction as it does a prepared one, and every recovery rolls it
+ * back. */
 bool ls_unsynced_commit_omits_prepare(uintptr_t a, uintptr_t b, uintptr_t c)
 {
-    const struct ls_symbols *s = &ls_symbols;
     ls_omits_prepares *omits = atomic_load(&omits_prepares);
-    void *connection =
-        omits != NULL && s->transaction_state != NULL ? ls_server_connection() : NULL;
+    bool all;
 
-    unprepared = connection != NULL &&
-                 (uintptr_t)connection == (ls_series()->has_participants ? a : b) &&
-                 ends_transaction(connection, b, c, "preparing") && omits(omits_prepares_ctx);
+    unprepared = omits != NULL && ls_unsynced_commit_certified(a, b, c, &all) != NULL &&
+                 omits(omits_prepares_ctx);
     return unprepared;
 }
 

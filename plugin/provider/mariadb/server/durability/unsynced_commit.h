@@ -20,6 +20,9 @@ void ls_unsynced_commit_find(ls_storage_call *const *innodb);
 bool ls_unsynced_commit_knows_layout(void);
 /* Before each call of InnoDB's commit, with its arguments. */
 void ls_unsynced_commit_before(uintptr_t a, uintptr_t b, uintptr_t c);
+/* Returns this thread's connection if these arguments of InnoDB's prepare end its certified
+ * transaction, and else NULL. *all: false for a statement in autocommit mode. */
+void *ls_unsynced_commit_certified(uintptr_t a, uintptr_t b, uintptr_t c, bool *all);
 /* In place of each call of InnoDB's prepare. False: that must be called. */
 bool ls_unsynced_commit_omits_prepare(uintptr_t a, uintptr_t b, uintptr_t c);
 
