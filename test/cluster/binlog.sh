@@ -109,3 +109,6 @@ replicas_are_sound() {
 
 # end_report NODE: removes the file that the report names.
 end_report() { rm "$(status "$1" lockstep_check_replicas | sed -n 's/.* Then remove //p')" && wait_until 10 replicas_are_sound "$1" >/dev/null; }
+
+# tc_log_entries NODE: how many Xids its tc.log has, which takes the binary log's place in a commit. The server removes them by the hundreds.
+tc_log_entries() { od -A n -v -t u8 -w8 -j 8 "$(node_dir "$1")/data/tc.log" | awk '$1 != 0 { n++ } END { if (NR) print n + 0 }'; }

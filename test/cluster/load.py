@@ -2,7 +2,8 @@
 """load.py NAME TABLE SOCKET [gtids]: the writer of load_start. Acknowledged keys go to stdout, errors to stderr.
 
 A node that loses quorum closes a connection whose early commit has an unknown outcome, so the writer reconnects.
-It ends when its server is gone, and after the current statement on SIGTERM."""
+It ends when its server is gone, and after the current statement on SIGTERM.
+LOAD_BEFORE and LOAD_AFTER have statements, separated by semicolons, that it runs around each insert."""
 
 import itertools
 import os
@@ -17,6 +18,7 @@ from sqlclient import Connection, SqlError  # noqa: E402
 DUPLICATE_KEY = 1062
 NO_SERVER = 2002
 CLIENT_ERRORS = range(2000, 3000)
+BEFORE, AFTER = ([s for s in os.environ.get(name, "").split(";") if s] for name in ("LOAD_BEFORE", "LOAD_AFTER"))
 
 
 def main(name, table, socket, gtids=False):
@@ -27,7 +29,8 @@ def main(name, table, socket, gtids=False):
             return
         try:
             connection = connection or Connection(socket, seconds=0)
-            connection.execute(f"INSERT INTO {table} (k) VALUES ('{name}-{number}') RETURNING k")
+            for statement in [*BEFORE, f"INSERT INTO {table} (k) VALUES ('{name}-{number}') RETURNING k", *AFTER]:
+                connection.execute(statement)
             os.write(1, f"{name}-{number}\n".encode())
             if gtids:
                 os.write(1, f"{connection.execute('SELECT WSREP_LAST_WRITTEN_GTID()')[0][0]}\n".encode())
