@@ -25,8 +25,7 @@ static _Thread_local struct {
 bool ls_tc_log_omits_prepare(uintptr_t a, uintptr_t b, uintptr_t c)
 {
     bool all = false;
-    void *connection =
-        atomic_load(&is_hooked) ? ls_unsynced_commit_certified(a, b, c, &all) : NULL;
+    void *connection = atomic_load(&is_hooked) ? ls_unsynced_commit_certified(a, b, c, &all) : NULL;
 
     unprepared.connection = NULL;
     if (connection == NULL || ls_symbols.count_recoverable(connection, all) != 1) {
@@ -46,10 +45,9 @@ static int make_entry(void *log, void *connection, unsigned long long xid, bool 
                                unprepared.id == ls_symbols.transaction_id(connection);
 
     unprepared.connection = NULL;
-    return is_unprepared
-               ? NO_ENTRY
-               : ls_symbols.tc_log_commit(log, connection, xid, all, prepare_ordered,
-                                          commit_ordered);
+    return is_unprepared ? NO_ENTRY
+                         : ls_symbols.tc_log_commit(log, connection, xid, all, prepare_ordered,
+                                                    commit_ordered);
 }
 
 static int free_entry(void *log, unsigned long cookie, unsigned long long xid)

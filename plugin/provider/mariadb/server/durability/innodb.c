@@ -312,14 +312,19 @@ static unsigned long set_writing(bool on)
     return before;
 }
 
-/* FLUSH ENGINE LOGS. InnoDB ignores it with innodb_flush_log_at_trx_commit=0, so it sees 2 for
- * the moment. Returns whether the server has synced too. */
-static bool write_redo(void)
+/* FLUSH ENGINE LOGS. InnoDB may ignore it with innodb_flush_log_at_trx_commit=0, so it sees 2 for
+ * the moment. Returns whether the server has synced too, which some releases do at any setting. */
+static bool write_redo(const struct ls_innodb *innodb)
 {
-    unsigned long before = set_writing(true);
+    const unsigned long before = set_writing(true);
+    struct ls_redo needed, now;
+    const bool can_compare = before != LS_FLUSH_AT_PREPARE && ls_innodb_read_redo(innodb, &needed);
 
     (void)ls_symbols.flush_logs(); /* InnoDB aborts if it cannot write */
-    return set_writing(false) == LS_FLUSH_AT_PREPARE && before == LS_FLUSH_AT_PREPARE;
+    if (set_writing(false) == LS_FLUSH_AT_PREPARE && before == LS_FLUSH_AT_PREPARE) {
+        return true;
+    }
+    return can_compare && ls_innodb_read_redo(innodb, &now) && now.flushed >= needed.current;
 }
 
 /* One thread at a time. The file stays open, so that a server which has run out of descriptors
@@ -334,7 +339,8 @@ static enum ls_rc sync_redo(const struct ls_innodb *innodb, struct ls_error *err
         if (error != 0) {
             return ls_error_set(err, LS_E_IO, "FLUSH ENGINE LOGS has failed with error %u", error);
         }
-    } else if ((ls_symbols.flush_logs != NULL && innodb->flush_at_commit != NULL && write_redo()) ||
+    } else if ((ls_symbols.flush_logs != NULL && innodb->flush_at_commit != NULL &&
+                write_redo(innodb)) ||
                innodb->log_dir == NULL) {
         return LS_OK;
     }
