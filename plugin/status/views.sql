@@ -36,7 +36,11 @@ CREATE OR REPLACE SQL SECURITY INVOKER VIEW lockstep.conflicts AS SELECT
     JSON_VALUE(VARIABLE_VALUE, '$.winner_node') AS winner_node,
     CAST(JSON_VALUE(VARIABLE_VALUE, '$.winner_connection') AS SIGNED) AS winner_connection,
     CAST(JSON_VALUE(VARIABLE_VALUE, '$.winner_seqno') AS SIGNED) AS winner_seqno,
-    JSON_VALUE(VARIABLE_VALUE, '$.winner_ddl') IS NOT NULL AS winner_ddl
+    JSON_VALUE(VARIABLE_VALUE, '$.winner_ddl') IS NOT NULL AS winner_ddl,
+    JSON_VALUE(CONVERT(VARIABLE_VALUE USING utf8mb4), '$.loser_account') AS loser_account,
+    JSON_VALUE(CONVERT(VARIABLE_VALUE USING utf8mb4), '$.loser_statement') AS loser_statement,
+    JSON_VALUE(CONVERT(VARIABLE_VALUE USING utf8mb4), '$.winner_account') AS winner_account,
+    JSON_VALUE(CONVERT(VARIABLE_VALUE USING utf8mb4), '$.winner_statement') AS winner_statement
 FROM information_schema.SESSION_STATUS WHERE LOCATE('LOCKSTEP_CONFLICT_ROW_', VARIABLE_NAME) = 1
 ORDER BY VARIABLE_NAME;
 

@@ -1,9 +1,12 @@
-/* lockstepctl conflicts: merges the conflicts that each node has lost, by table and by key. */
+/* lockstepctl conflicts: merges the conflicts that each node has lost, by table, key and
+ * statement. */
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/cluster/cluster.h"
 #include "plugin/ctl/cluster/facts.h"
 #include "plugin/ctl/cluster/members.h"
+#include "plugin/ctl/cluster/sessions.h"
 #include "plugin/ctl/os/terminal.h"
+#include "plugin/problems/public.h"
 #include "wsrep/base/alloc.h"
 #include "wsrep/os/clock.h"
 
@@ -14,21 +17,36 @@
 static int64_t limit = 10, since_us;
 
 static const struct ls_ctl_option options[] = {
-    {"limit", "N", "Show this many tables, keys and latest conflicts. Default: 10.",
+    {"limit", "N", "Show this many tables, keys, statements and latest conflicts. Default: 10.",
      .number = &limit},
     {"since", "TIME", "Count only the conflicts of this last period, among those that are kept.",
      .duration_us = &since_us},
     {0}};
 
+struct answer {
+    json_t *rows; /* NULL: the node has given none */
+    json_t *sessions;
+    int64_t started_ms, innodb_deadlocks;
+};
+
+static int64_t read_counter(struct ls_ctl_node *n, const char *name)
+{
+    json_auto_t *rows = ls_ctl_rows(n, "SHOW GLOBAL STATUS LIKE '%s'", name);
+
+    return ls_ctl_json_number(json_array_get(rows, 0), "Value", 0);
+}
+
 static void fetch(struct ls_ctl_node *n, size_t index, void *ctx)
 {
-    json_t **answers = ctx;
+    struct answer *a = (struct answer *)ctx + index;
 
     if (n->has_plugin && ls_ctl_exec(n, "SET SESSION wsrep_dirty_reads = ON")) {
-        answers[index] =
-            ls_ctl_rows(n, "SELECT VARIABLE_VALUE AS v "
-                           "FROM information_schema.SESSION_STATUS "
-                           "WHERE VARIABLE_NAME LIKE 'LOCKSTEP\\_CONFLICT\\_ROW\\_%%'");
+        a->innodb_deadlocks = read_counter(n, "Innodb_deadlocks");
+        a->started_ms = ls_clock_wall_ms() - (read_counter(n, "Uptime") + 1) * 1000;
+        a->sessions = ls_ctl_rows(n, "SHOW PROCESSLIST");
+        a->rows = ls_ctl_rows(n, "SELECT VARIABLE_VALUE AS v "
+                                 "FROM information_schema.SESSION_STATUS "
+                                 "WHERE VARIABLE_NAME LIKE 'LOCKSTEP\\_CONFLICT\\_ROW\\_%%'");
     }
 }
 
@@ -70,12 +88,51 @@ static json_t *table_named(const char *name)
 }
 
 struct summary {
-    json_t *tables, *keys; /* objects of groups */
+    json_t *tables, *keys, *statements; /* objects of groups */
     json_t *latest, *skipped;
-    int64_t total;
+    const struct ls_ctl_cluster *cluster;
+    const struct answer *answers;
+    int64_t total, deadlocks;
+    int64_t unlisted; /* deadlocks that only InnoDB has counted */
     size_t nodes;
     bool keys_hidden;
 };
+
+/* A write-set names no account, but the winner's connection may still be open. */
+static void add_winner_account(const struct summary *s, json_t *conflict)
+{
+    LS_EACH_NODE (n, s->cluster) {
+        const struct answer *a = &s->answers[n_index];
+
+        if (!ls_ctl_json_is(conflict, "winner_node", n->name) ||
+            ls_ctl_json_number(conflict, "time_ms", 0) < a->started_ms) {
+            continue;
+        }
+        LS_EACH_JSON (session, a->sessions) {
+            if (ls_ctl_json_number(session, "Id", 0) ==
+                ls_ctl_json_number(conflict, "winner_connection", -1)) {
+                LS_AUTO char *account = ls_ctl_session_account(session);
+
+                json_object_set_new(conflict, "winner_account", ls_ctl_json_text(account));
+            }
+        }
+    }
+}
+
+static void tally_statements(struct summary *s, json_t *conflict)
+{
+    static const char *const fields[] = {"kind", "table", "loser_account", "loser_statement",
+                                         "winner_statement"};
+    json_t *identity = json_object(), *account = json_object_get(conflict, "winner_account");
+
+    for (size_t i = 0; i < sizeof(fields) / sizeof(fields[0]); i++) {
+        (void)json_object_set(identity, fields[i], json_object_get(conflict, fields[i]));
+    }
+    json_t *group = tally(s->statements, identity, 1);
+    if (account != NULL) {
+        json_object_set(group, "winner_account", account);
+    }
+}
 
 static void add_conflict(struct summary *s, json_t *conflict)
 {
@@ -91,6 +148,15 @@ static void add_conflict(struct summary *s, json_t *conflict)
     if (since_us > 0) {
         tally(s->tables, table_named(ls_ctl_json_get(conflict, "table")), 1);
         s->total++;
+        s->deadlocks += ls_ctl_json_is(conflict, "kind", "deadlock");
+    }
+    if (ls_ctl_json_is(conflict, "loser_account", LS_PUBLIC_HIDDEN)) {
+        s->keys_hidden = true;
+    } else if (json_object_get(conflict, "loser_account") != NULL) {
+        if (json_object_get(conflict, "winner_account") == NULL) {
+            add_winner_account(s, conflict);
+        }
+        tally_statements(s, conflict);
     }
     if (json_object_get(conflict, "key") != NULL) {
         group = tally(s->keys,
@@ -104,7 +170,7 @@ static void add_conflict(struct summary *s, json_t *conflict)
     }
 }
 
-static void add_node(struct summary *s, const struct ls_ctl_node *n, const json_t *answer)
+static void add_node(struct summary *s, const struct ls_ctl_node *n, const struct answer *a)
 {
     json_auto_t *counts = since_us > 0 ? NULL : ls_ctl_status_json(n, "lockstep_conflict_table");
     json_t *value;
@@ -116,11 +182,17 @@ static void add_node(struct summary *s, const struct ls_ctl_node *n, const json_
         tally(s->tables, table_named(table), json_integer_value(value));
         s->total += json_integer_value(value);
     }
-    json_array_foreach(answer, i, value)
+    json_array_foreach(a->rows, i, value)
     {
         json_auto_t *conflict = json_loads(ls_ctl_json_get(value, "v"), 0, NULL);
 
         add_conflict(s, conflict);
+    }
+    if (since_us == 0) {
+        const int64_t listed = ls_ctl_status_number(n, "lockstep_deadlocks", 0);
+
+        s->deadlocks += listed;
+        s->unlisted += a->innodb_deadlocks > listed ? a->innodb_deadlocks - listed : 0;
     }
     s->nodes++;
 }
@@ -128,7 +200,12 @@ static void add_node(struct summary *s, const struct ls_ctl_node *n, const json_
 static int descending(const void *a, const void *b)
 {
     static const char *const keys[] = {"count", "last_ms", "time_ms", "id"};
+    const int rest = ls_ctl_json_is(*(json_t *const *)a, "table", "other") -
+                     ls_ctl_json_is(*(json_t *const *)b, "table", "other");
 
+    if (rest != 0) {
+        return rest;
+    }
     for (size_t i = 0; i < sizeof(keys) / sizeof(keys[0]); i++) {
         int64_t x = ls_ctl_json_number(*(json_t *const *)a, keys[i], 0);
         int64_t y = ls_ctl_json_number(*(json_t *const *)b, keys[i], 0);
@@ -200,27 +277,69 @@ static void print_list(const char *title, const json_t *rows, const char *headin
     ls_ctl_table_print(t);
 }
 
+static void print_party(const char *outcome, const char *account, const char *statement)
+{
+    if (account[0] != '\0' || statement[0] != '\0') {
+        ls_ctl_say(LS_CTL_PLAIN, "  %-5s %s%s%s", outcome, account,
+                   account[0] != '\0' && statement[0] != '\0' ? ": " : "", statement);
+    }
+}
+
+static void print_statements(const json_t *groups)
+{
+    LS_EACH_JSON (g, groups) {
+        const char *table = ls_ctl_json_get(g, "table");
+
+        if (g_index == 0) {
+            ls_ctl_blank_line();
+            ls_ctl_say(LS_CTL_PLAIN, "Hottest statements, among the conflicts that are kept:");
+        }
+        ls_ctl_say(LS_CTL_PLAIN, "%" PRId64 " x %s%s%s", ls_ctl_json_number(g, "count", 0),
+                   ls_ctl_json_get(g, "kind"), table[0] != '\0' ? " on " : "", table);
+        print_party("lost", ls_ctl_json_get(g, "loser_account"),
+                    ls_ctl_json_get(g, "loser_statement"));
+        print_party("won", ls_ctl_json_get(g, "winner_account"),
+                    ls_ctl_json_get(g, "winner_statement"));
+    }
+}
+
 static void print_summary(struct summary *s)
 {
     json_t *tables = top(s->tables), *keys = top(s->keys), *latest = top(s->latest);
+    json_t *statements = top(s->statements);
 
     ls_ctl_say(LS_CTL_BOLD, "%" PRId64 " conflict%s on %zu node%s %s%s.", s->total,
                s->total == 1 ? "" : "s", s->nodes, s->nodes == 1 ? "" : "s",
                since_us > 0 ? "in the last " : "since the servers started",
                since_us > 0 ? ls_ctl_duration(since_us).text : "");
+    if (s->deadlocks > 0) {
+        ls_ctl_say(LS_CTL_PLAIN,
+                   "Deadlocks within one node: %" PRId64 " of them. A single server has those too. "
+                   "They go away if transactions lock their rows in the same order.",
+                   s->deadlocks);
+    }
+    if (s->unlisted > 0) {
+        ls_ctl_say(LS_CTL_PLAIN,
+                   "Further deadlocks that InnoDB has counted: %" PRId64
+                   ". SHOW ENGINE INNODB STATUS has a node's latest one.",
+                   s->unlisted);
+    }
     print_list("Hottest tables", tables, ">COUNT|TABLE", (const char *[]){"count", "table", NULL});
     print_list("Hottest keys, among the conflicts that are kept", keys,
                ">COUNT|TABLE|INDEX|KEY|LAST",
                (const char *[]){"count", "table", "index", "key", "last_ms", NULL});
+    print_statements(statements);
     print_list("Latest", latest, "TIME|KIND|TABLE|KEY|LOSER|>CONN|WINNER|>CONN|>SEQNO",
                (const char *[]){"time_ms", "kind", "table", "key", "loser_node", "loser_connection",
                                 "winner_node", "winner_connection", "winner_seqno", NULL});
     if (s->keys_hidden) {
         ls_ctl_warn("Tables and keys are hidden: the account lacks the PROCESS privilege");
     }
-    ls_ctl_print_json(json_pack("{s:I, s:o, s:o, s:o, s:b, s:O}", "total", (json_int_t)s->total,
-                                "tables", tables, "keys", keys, "latest", latest, "keys_hidden",
-                                s->keys_hidden, "skipped", s->skipped));
+    ls_ctl_print_json(json_pack("{s:I, s:I, s:I, s:o, s:o, s:o, s:o, s:b, s:O}", "total",
+                                (json_int_t)s->total, "deadlocks", (json_int_t)s->deadlocks,
+                                "unlisted_deadlocks", (json_int_t)s->unlisted, "tables", tables,
+                                "keys", keys, "statements", statements, "latest", latest,
+                                "keys_hidden", s->keys_hidden, "skipped", s->skipped));
 }
 
 static void skip_absent(struct summary *s, const struct ls_ctl_cluster *c)
@@ -237,18 +356,21 @@ static void skip_absent(struct summary *s, const struct ls_ctl_cluster *c)
 
 static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
 {
-    struct summary s = {json_object(), json_object(), json_array(), .skipped = json_array()};
+    struct summary s = {json_object(), json_object(), json_object(), json_array(),
+                        .skipped = json_array()};
     LS_AUTO_BY(ls_ctl_cluster_close) struct ls_ctl_cluster c = {0};
-    json_t **answers, *line;
+    struct answer *answers;
+    json_t *line;
     size_t i;
 
     ls_ctl_cluster_open(&c);
     answers = ls_alloc(c.count * sizeof(*answers));
     ls_ctl_cluster_each(&c, fetch, answers);
+    s.cluster = &c;
+    s.answers = answers;
     for (i = 0; i < c.count; i++) {
-        if (answers[i] != NULL) {
-            add_node(&s, c.nodes[i], answers[i]);
-            json_decref(answers[i]);
+        if (answers[i].rows != NULL) {
+            add_node(&s, c.nodes[i], &answers[i]);
         } else {
             LS_AUTO char *why = why_skipped(c.nodes[i]);
 
@@ -267,6 +389,10 @@ static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
     if (s.nodes > 0) {
         print_summary(&s);
     }
+    for (i = 0; i < c.count; i++) {
+        json_decref(answers[i].rows);
+        json_decref(answers[i].sessions);
+    }
     free(answers);
     return s.nodes == 0                     ? LS_CTL_FAILED
            : json_array_size(s.skipped) > 0 ? LS_CTL_PROBLEM
@@ -275,19 +401,16 @@ static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
 
 const struct ls_ctl_command ls_ctl_conflicts_command = {
     .name = "conflicts",
-    .summary = "Show the tables and keys behind deadlock errors",
+    .summary = "Show the tables, keys and statements behind deadlock errors",
     .description =
-        "A conflict is a certification failure or a BF abort, and is recorded on the node that "
-        "lost "
-        "it. The command merges the lists of all nodes. Tables are counted since each server "
-        "started; "
-        "keys come from the latest 100 conflicts of each node.\n\n"
-        "It needs the status plugin, and the `PROCESS` privilege to see tables and keys. The exit "
-        "code is 1 "
-        "if "
-        "a node is missing or could not be asked. The JSON has `total`, `tables`, `keys`, "
-        "`latest`, "
-        "`keys_hidden` and `skipped`.",
+        "A conflict is a certification failure, a BF abort, or a deadlock within one node. It is "
+        "recorded on the node that lost it, and the command merges the lists of all nodes. Tables "
+        "are counted since each server started. Keys, accounts and statements come from the latest "
+        "100 conflicts of each node. Statements are shown without their literals.\n\n"
+        "It needs the status plugin, and the `PROCESS` privilege to see any names. The exit code "
+        "is 1 if a node is missing or could not be asked. The JSON has `total`, `deadlocks`, "
+        "`unlisted_deadlocks` (which only InnoDB has counted), `tables`, `keys`, `statements`, "
+        "`latest`, `keys_hidden` and `skipped`.",
     .options = options,
     .flags = LS_CTL_CONNECTS,
     .run = run,

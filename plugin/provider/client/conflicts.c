@@ -1,7 +1,10 @@
-/* A ring and a small table of counters, under one lock. */
+/* A ring and a sorted table of counters, under one lock. */
 #include "plugin/provider/client/conflicts.h"
 
+#include "wsrep/base/alloc.h"
+
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 void ls_conflicts_init(struct ls_conflicts *t)
@@ -12,6 +15,9 @@ void ls_conflicts_init(struct ls_conflicts *t)
 
 void ls_conflicts_destroy(struct ls_conflicts *t)
 {
+    for (uint32_t i = 0; i < t->count; i++) {
+        free(t->tables[i].name);
+    }
     ls_mutex_destroy(&t->lock);
 }
 
@@ -24,38 +30,82 @@ const char *ls_conflict_table(const struct ls_conflict *c, char out[LS_CONFLICTS
     return out;
 }
 
+/* In a full table a new name replaces the one of least weight, and inherits that weight. So a
+ * stream of new names cannot keep a frequent one out (the Space-Saving algorithm). */
+static uint32_t find_place(struct ls_conflicts *t, const char *name)
+{
+    uint32_t lightest = 0;
+
+    for (uint32_t i = 0; i < t->count; i++) {
+        if (strcmp(t->tables[i].name, name) == 0) {
+            return i;
+        }
+        lightest = t->tables[i].weight <= t->tables[lightest].weight ? i : lightest;
+    }
+    uint64_t weight = 0;
+    if (t->count == LS_CONFLICTS_COUNTED) {
+        weight = t->tables[lightest].weight;
+        free(t->tables[lightest].name);
+        memmove(&t->tables[lightest], &t->tables[lightest + 1],
+                (--t->count - lightest) * sizeof(t->tables[0]));
+    }
+    t->tables[t->count] = (struct ls_conflict_count){.name = ls_strdup(name), .weight = weight};
+    return t->count++;
+}
+
+/* A table passes another only with a higher count, so the rest's sum does not fall. */
 static void count(struct ls_conflicts *t, const char *name)
 {
-    size_t len = strlen(name);
-    uint32_t i = 0;
+    uint32_t i = find_place(t, name);
+    struct ls_conflict_count raised = t->tables[i];
 
-    while (i < t->count && strcmp(t->names[i].name, name) != 0) {
-        i++;
+    raised.n++;
+    raised.weight++;
+    for (; i > 0 && t->tables[i - 1].n < raised.n; i--) {
+        t->tables[i] = t->tables[i - 1];
     }
-    if (i == t->count && i < LS_CONFLICTS_NAMES && len > 0 &&
-        t->name_bytes + len <= LS_CONFLICTS_NAME_BYTES) {
-        t->count++;
-        t->name_bytes += len;
-        memcpy(t->names[i].name, name, len + 1);
-    }
-    if (i < t->count) {
-        t->names[i].n++;
-    } else {
-        t->other++;
+    t->tables[i] = raised;
+}
+
+static void infer_table(const struct ls_conflicts *t, struct ls_conflict *c)
+{
+    for (int64_t i = t->total - 1; i >= 0 && i >= t->total - LS_CONFLICTS_KEPT; i--) {
+        const struct ls_conflict *earlier = &t->latest[i % LS_CONFLICTS_KEPT];
+
+        if (earlier->kind == LS_CONFLICT_DEADLOCK && earlier->table[0] != '\0' &&
+            strcmp(earlier->loser_account, c->loser_account) == 0 &&
+            strcmp(earlier->loser_statement, c->loser_statement) == 0) {
+            memcpy(c->schema, earlier->schema, sizeof(c->schema));
+            memcpy(c->table, earlier->table, sizeof(c->table));
+            return;
+        }
     }
 }
 
 void ls_conflicts_add(struct ls_conflicts *t, const struct ls_conflict *c)
 {
     char name[LS_CONFLICTS_NAME_SIZE];
+    struct ls_conflict kept = *c;
 
-    ls_conflict_table(c, name);
     ls_mutex_lock(&t->lock);
-    struct ls_conflict *kept = &t->latest[t->total % LS_CONFLICTS_KEPT];
-    *kept = *c;
-    kept->id = ++t->total;
-    count(t, name);
+    if (c->kind == LS_CONFLICT_DEADLOCK && c->table[0] == '\0' && c->loser_statement[0] != '\0') {
+        infer_table(t, &kept);
+    }
+    kept.id = t->total + 1;
+    t->latest[t->total++ % LS_CONFLICTS_KEPT] = kept;
+    t->deadlocks += c->kind == LS_CONFLICT_DEADLOCK;
+    if (ls_conflict_table(&kept, name)[0] != '\0') {
+        count(t, name);
+    }
     ls_mutex_unlock(&t->lock);
+}
+
+uint64_t ls_conflicts_deadlocks(struct ls_conflicts *t)
+{
+    ls_mutex_lock(&t->lock);
+    const uint64_t n = t->deadlocks;
+    ls_mutex_unlock(&t->lock);
+    return n;
 }
 
 size_t ls_conflicts_latest(struct ls_conflicts *t, struct ls_conflict out[LS_CONFLICTS_KEPT])
@@ -74,12 +124,19 @@ size_t ls_conflicts_latest(struct ls_conflicts *t, struct ls_conflict out[LS_CON
 void ls_conflicts_each(struct ls_conflicts *t, void (*fn)(void *ctx, const char *name, uint64_t n),
                        void *ctx)
 {
+    size_t name_bytes = 0;
+
     ls_mutex_lock(&t->lock);
-    for (uint32_t i = 0; i < t->count; i++) {
-        fn(ctx, t->names[i].name, t->names[i].n);
+    uint64_t other = (uint64_t)t->total;
+    for (uint32_t i = 0; i < t->count && i < LS_CONFLICTS_NAMES; i++) {
+        name_bytes += strlen(t->tables[i].name);
+        if (name_bytes <= LS_CONFLICTS_NAME_BYTES) {
+            fn(ctx, t->tables[i].name, t->tables[i].n);
+            other -= t->tables[i].n;
+        }
     }
-    if (t->other > 0) {
-        fn(ctx, "other", t->other);
+    if (other > 0) {
+        fn(ctx, "other", other);
     }
     ls_mutex_unlock(&t->lock);
 }

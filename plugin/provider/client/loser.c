@@ -2,15 +2,20 @@
  *
  * All of that happens after the rollback, on the loser's thread, so it delays neither the winner
  * nor certification. Certification names the key. A BF abort names only the winner's seqno: its
- * write-set is read from the log, and compared with the loser's keys. */
+ * write-set is read from the log, and compared with the loser's keys. InnoDB reports a deadlock
+ * itself. */
 #include "plugin/provider/client/loser.h"
 
+#include "plugin/binlog/annotation.h"
 #include "plugin/provider/client/context.h"
 #include "plugin/provider/mariadb/formats/frm.h"
 #include "plugin/provider/mariadb/formats/key_text.h"
 #include "plugin/provider/mariadb/formats/summary.h"
 #include "plugin/provider/mariadb/server/abi/server.h"
+#include "plugin/provider/mariadb/server/locks/innodb_deadlock.h"
 #include "plugin/provider/mariadb/server/schema/frm_file.h"
+#include "plugin/provider/mariadb/server/session/description.h"
+#include "plugin/provider/mariadb/server/session/session.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/ordered.h"
 
@@ -23,7 +28,8 @@
 
 enum { DEPTH_SCHEMA = 1, DEPTH_TABLE, DEPTH_ROW };
 
-#define DIGEST_SIZE 16 /* of a row in a table without a unique index */
+#define DIGEST_SIZE 16      /* of a row in a table without a unique index */
+#define STATEMENT_MAX 65536 /* bytes that are read of one */
 
 static void copy_name(char out[LS_IDENTIFIER_SIZE], struct ls_piece name)
 {
@@ -126,6 +132,21 @@ static void set_winners_table(struct ls_conflict *c, const struct ls_ws_view *wi
     }
 }
 
+/* The write-set's first statement on the table. Leaves `out` alone if it has none. */
+static void set_statement(const struct ls_conflict *c, const struct ls_ws_view *view,
+                          char out[LS_LITERALS_SHOWN_SIZE])
+{
+    struct ls_piece text = ls_annotation_of(view->data, view->data_size, c->schema, c->table);
+    struct ls_subject subject;
+
+    if (text.len > 0) {
+        ls_literals_strip(text.data, text.len < STATEMENT_MAX ? text.len : STATEMENT_MAX, out);
+    } else if ((view->header.flags & LS_WS_ISOLATION) != 0) {
+        ls_subject_of(view->data, view->data_size, &subject);
+        ls_text_copy(out, LS_LITERALS_SHOWN_SIZE, subject.statement);
+    }
+}
+
 static void set_winner(struct ls_provider *p, struct ls_conflict *c, const struct ls_trx *trx,
                        const struct ls_ordered *winner)
 {
@@ -134,14 +155,14 @@ static void set_winner(struct ls_provider *p, struct ls_conflict *c, const struc
     ls_ordered_origin(p, winner, c->winner_node);
     c->winner_connection = (int64_t)winner->view.header.conn_id;
     c->winner_ddl = (winner->view.header.flags & LS_WS_ISOLATION) != 0;
-    if (c->certification) {
-        return;
+    if (c->kind == LS_CONFLICT_BF_ABORT) {
+        if (trx != NULL && find_shared_key(&winner->view, trx, &shared)) {
+            set_key(c, trx, &shared);
+        } else {
+            set_winners_table(c, &winner->view);
+        }
     }
-    if (trx != NULL && find_shared_key(&winner->view, trx, &shared)) {
-        set_key(c, trx, &shared);
-    } else {
-        set_winners_table(c, &winner->view);
-    }
+    set_statement(c, &winner->view, c->winner_statement);
 }
 
 static void append(char *text, size_t size, const char *label, const char *value)
@@ -175,39 +196,93 @@ static void log_conflict(const struct ls_provider *p, const struct ls_conflict *
     append_number(text, sizeof(text), "connection", c->winner_connection);
     append_number(text, sizeof(text), c->winner_ddl ? "DDL with seqno" : "seqno", c->winner_seqno);
     ls_info("Conflict: a local transaction was rolled back by %s%s",
-            c->certification ? "certification" : "a BF abort", text);
+            c->kind == LS_CONFLICT_CERTIFICATION ? "certification"
+            : c->kind == LS_CONFLICT_DEADLOCK    ? "a deadlock"
+                                                 : "a BF abort",
+            text);
 }
 
-static void record(struct ls_provider *p, const struct ls_trx *trx, struct ls_victim victim)
+static struct ls_conflict begin_conflict(enum ls_conflict_kind kind, int64_t time_ms)
 {
-    unsigned long connection = ls_server_connection_id();
-    struct ls_ordered winner;
+    const struct ls_party self = ls_description_party();
+    const unsigned long connection = ls_server_connection_id();
     struct ls_conflict c = {
-        .time_ms = victim.time_ms,
-        .certification = trx != NULL && trx->rejected,
+        .time_ms = time_ms,
+        .kind = kind,
         .loser_connection = connection != 0 ? (int64_t)connection : -1,
-        .loser_seqno = trx != NULL ? trx->seqno : LS_SEQNO_UNDEFINED,
+        .loser_seqno = LS_SEQNO_UNDEFINED,
         .winner_connection = -1,
-        .winner_seqno = victim.winner_seqno,
+        .winner_seqno = LS_SEQNO_UNDEFINED,
     };
 
-    if (trx != NULL && trx->conflict_seqno > 0) {
-        c.winner_seqno = trx->conflict_seqno;
-        set_key(&c, trx, &trx->conflict_key);
-    }
-    if (c.winner_seqno > 0 && ls_ordered_open(p, c.winner_seqno, &winner)) {
-        if (winner.is_writeset) {
-            set_winner(p, &c, trx, &winner);
-        }
-        ls_ordered_close(p, &winner);
-    }
-    ls_conflicts_add(&p->client->conflicts, &c);
+    memcpy(c.loser_account, self.account, sizeof(c.loser_account));
+    memcpy(c.loser_statement, self.statement, sizeof(c.loser_statement));
+    return c;
+}
+
+static void keep(struct ls_provider *p, const struct ls_conflict *c)
+{
+    ls_conflicts_add(&p->client->conflicts, c);
     ls_mutex_lock(&p->lock);
     bool logs = p->settings.cert_log_conflicts;
     ls_mutex_unlock(&p->lock);
     if (logs) {
-        log_conflict(p, &c);
+        log_conflict(p, c);
     }
+}
+
+static void record(struct ls_provider *p, const struct ls_trx *trx, struct ls_victim victim)
+{
+    const bool is_rejected = trx != NULL && trx->rejected;
+    struct ls_conflict c = begin_conflict(
+        is_rejected ? LS_CONFLICT_CERTIFICATION : LS_CONFLICT_BF_ABORT, victim.time_ms);
+    struct ls_ordered o;
+
+    c.loser_seqno = trx != NULL ? trx->seqno : LS_SEQNO_UNDEFINED;
+    c.winner_seqno = victim.winner_seqno;
+    if (trx != NULL && trx->conflict_seqno > 0) {
+        c.winner_seqno = trx->conflict_seqno;
+        set_key(&c, trx, &trx->conflict_key);
+    }
+    if (c.winner_seqno > 0 && ls_ordered_open(p, c.winner_seqno, &o)) {
+        if (o.is_writeset) {
+            set_winner(p, &c, trx, &o);
+        }
+        ls_ordered_close(p, &o);
+    }
+    if (c.loser_seqno > 0 && ls_ordered_open(p, c.loser_seqno, &o)) {
+        if (o.is_writeset) { /* that says more than COMMIT */
+            set_statement(&c, &o.view, c.loser_statement);
+        }
+        ls_ordered_close(p, &o);
+    }
+    keep(p, &c);
+}
+
+static void record_deadlock(struct ls_provider *p)
+{
+    struct ls_conflict c = begin_conflict(LS_CONFLICT_DEADLOCK, ls_clock_wall_ms());
+    struct ls_deadlock_report r;
+
+    ls_text_copy(c.winner_node, sizeof(c.winner_node), p->server.node_name);
+    if (ls_innodb_deadlock_read(&r)) {
+        copy_name(c.schema, (struct ls_piece){r.schema, sizeof(r.schema)});
+        copy_name(c.table, (struct ls_piece){r.table, sizeof(r.table)});
+        copy_name(c.index, (struct ls_piece){r.index, sizeof(r.index)});
+        c.winner_connection = r.winner.connection;
+        memcpy(c.winner_account, r.winner.account, sizeof(c.winner_account));
+        memcpy(c.winner_statement, r.winner.statement, sizeof(c.winner_statement));
+    }
+    keep(p, &c);
+}
+
+/* The server has raised error 1213 before the transaction came to its commit, which passes
+ * its rows. */
+static bool has_lost_deadlock(const struct ls_trx *trx)
+{
+    return (trx == NULL ||
+            (trx->state == LS_TRX_EXECUTING && ls_ws_data_bytes(trx->builder) == 0)) &&
+           ls_session_error() == LS_ER_LOCK_DEADLOCK;
 }
 
 bool ls_loser_record(struct ls_provider *p, uint64_t trx_id, const struct ls_trx *trx)
@@ -219,6 +294,9 @@ bool ls_loser_record(struct ls_provider *p, uint64_t trx_id, const struct ls_trx
     } else if (trx != NULL && trx->rejected) {
         record(p, trx, (struct ls_victim){LS_SEQNO_UNDEFINED, ls_clock_wall_ms()});
     } else {
+        if (has_lost_deadlock(trx)) {
+            record_deadlock(p);
+        }
         return false;
     }
     return true;

@@ -9,8 +9,9 @@ struct ls_provider;
 struct ls_trx;
 
 /* Records the conflict and returns true, if the transaction has failed certification or was
- * BF-aborted. Call it on the connection's thread, when the server releases a transaction that has
- * not committed. `trx` is NULL if that has no context. */
+ * BF-aborted. A deadlock within this node is recorded too, with the result false. Call it on the
+ * connection's thread, when the server releases a transaction that has not committed. `trx` is NULL
+ * if that has no context. */
 bool ls_loser_record(struct ls_provider *p, uint64_t trx_id, const struct ls_trx *trx);
 
 #endif

@@ -1,6 +1,7 @@
 /* See variables.h. docs/reference/status.md describes each variable. */
 #include "plugin/provider/stats/variables.h"
 
+#include "plugin/provider/client/context.h"
 #include "plugin/provider/client/converted_writes.h"
 #include "plugin/provider/ddl/compare.h"
 #include "plugin/provider/mariadb/hooks/generated_ids.h"
@@ -117,6 +118,7 @@
     X(batched_writesets, put_count, in->all->stats.batched)                                        \
     X(single_sync, put_flag, ls_node_storage_syncs_once(in->p))                                    \
     X(managed_syncs, put_count, atomic_load(&in->p->counters.managed_syncs))                       \
+    X(deadlocks, put_count, ls_conflicts_deadlocks(&in->p->client->conflicts))                     \
     X(applier_waits, put_count, atomic_load(&in->p->counters.applier_waits))                       \
     X(foreign_key_readings, put_count, ls_foreign_keys_counts().full_readings)                     \
     X(unknown_links, put_count, ls_foreign_keys_counts().unknown_links)                            \

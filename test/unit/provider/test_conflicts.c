@@ -119,6 +119,123 @@ static void test_ring_and_counts(void **state)
     ls_conflicts_destroy(&all);
 }
 
+struct shown {
+    char first[LS_CONFLICTS_NAME_SIZE];
+    uint64_t sum, other;
+};
+
+static void note_shown(void *ctx, const char *name, uint64_t n)
+{
+    struct shown *s = ctx;
+
+    if (s->sum == 0) {
+        snprintf(s->first, sizeof(s->first), "%s", name);
+    }
+    s->sum += n;
+    s->other = strcmp(name, "other") == 0 ? n : 0;
+}
+
+/* Each conflict of the hot table is followed by those of 300 tables that never come again. */
+static void test_hottest_table_is_named(void **state)
+{
+    static struct ls_conflicts all;
+    struct ls_conflict c = {.schema = "d"};
+    struct shown before = {0};
+
+    ls_conflicts_init(&all);
+    for (int i = 1; i <= 6000; i++) {
+        struct shown now = {0};
+
+        snprintf(c.table, sizeof(c.table), i > 3000 && i % 300 == 0 ? "hot" : "t%d", i);
+        ls_conflicts_add(&all, &c);
+        ls_conflicts_each(&all, note_shown, &now);
+        assert_int_equal(now.sum, i);
+        assert_true(now.other >= before.other); /* it is a counter of the metrics */
+        before = now;
+    }
+    assert_string_equal(before.first, "d.hot");
+    ls_conflicts_destroy(&all);
+}
+
+static void test_deadlock_gets_table_of_its_like(void **state)
+{
+    static struct ls_conflicts all;
+    static struct ls_conflict latest[LS_CONFLICTS_KEPT];
+    struct ls_conflict c = {.kind = LS_CONFLICT_DEADLOCK,
+                            .schema = "d",
+                            .table = "t",
+                            .loser_account = "a@h",
+                            .loser_statement = "DELETE FROM t"};
+
+    ls_conflicts_init(&all);
+    ls_conflicts_add(&all, &c);
+    c.schema[0] = c.table[0] = '\0';
+    ls_conflicts_add(&all, &c);
+    c.loser_account[0] = 'b';
+    ls_conflicts_add(&all, &c);
+    assert_int_equal(ls_conflicts_latest(&all, latest), 3);
+    assert_string_equal(latest[1].table, "t");
+    assert_string_equal(latest[2].table, "");
+    assert_int_equal(ls_conflicts_deadlocks(&all), 3);
+    ls_conflicts_destroy(&all);
+}
+
+static void test_deadlock_report(void **state)
+{
+    static const char text[] =
+        "\nLATEST DETECTED DEADLOCK\n---\n2027-01-05 0x7f\n*** (1) TRANSACTION:\nTRANSACTION 25\n"
+        "MariaDB thread id 5, OS thread handle 1, query id 20 web1 10.0.0.4 app Updating\n"
+        "UPDATE a SET v = 'x\ny' WHERE id = 1\n*** WAITING FOR THIS LOCK TO BE GRANTED:\n"
+        "RECORD LOCKS space id 5 index PRIMARY of table `d`.`a` trx id 25\n 0: len 4; asc row;;\n"
+        "*** (2) TRANSACTION:\nTRANSACTION 26\n"
+        "MariaDB thread id 6, OS thread handle 2, query id 21 ::1 job Updating\n"
+        "DELETE FROM b\n*** WAITING FOR THIS LOCK TO BE GRANTED:\n"
+        "RECORD LOCKS space id 6 index by k of table `d`.`b``c` /* Partition `p0` */ trx id 26\n"
+        "*** WE ROLL BACK TRANSACTION (2)\n";
+    struct ls_deadlock_report r;
+
+    assert_true(ls_deadlock_report_parse(text, sizeof(text) - 1, &r));
+    assert_true(r.loser.connection == 6 && r.loser.query == 21 && r.winner.connection == 5);
+    assert_string_equal(r.loser.account, "job@::1");
+    assert_string_equal(r.winner.account, "app@web1");
+    assert_string_equal(r.winner.statement, "UPDATE a SET v = ? WHERE id = ?");
+    assert_string_equal(r.table, "b`c");
+    assert_string_equal(r.index, "by k");
+    for (size_t cut = 0; cut < sizeof(text) - strlen("2)\n"); cut++) {
+        assert_false(ls_deadlock_report_parse(text, cut, &r));
+    }
+}
+
+static void assert_stripped(const char *text, const char *wanted)
+{
+    char found[LS_LITERALS_SHOWN_SIZE];
+
+    ls_literals_strip(text, strlen(text), found);
+    assert_string_equal(found, wanted);
+    for (size_t cut = 0; cut < strlen(text); cut++) {
+        ls_literals_strip(text, cut, found);
+        assert_null(strstr(found, "secret"));
+    }
+}
+
+static void test_literals(void **state)
+{
+    char name[2 * LS_LITERALS_SHOWN_SIZE] = "DO ";
+
+    assert_stripped("UPDATE `t 1`\n SET a1 = 'secret', b=\"secret\" /* secret */ WHERE c = -1.5",
+                    "UPDATE `t 1` SET a1 = ?, b=? WHERE c = -?");
+    assert_stripped("DO 0x7365, x'73', a IN (1, 'secret', 3) -- secret", "DO ?, x?, a IN (?, ...)");
+    assert_stripped("SET PASSWORD = PASSWORD('it''s secret')", "SET PASSWORD = PASSWORD(?)");
+    assert_stripped("DO 'a\\', ' secret '", "DO ?...");
+    assert_stripped("DO 1, 'a\\', ' secret '", "DO ?, ?...");
+    assert_stripped("DO '\xbf\\\\' secret '", "DO ?...");
+    assert_stripped("SELECT a\xbf`, ' ` secret '", "SELECT a\xbf?...");
+    assert_stripped("SELECT [it's], ' secret '", "SELECT ?, ...");
+    assert_stripped("DO /*!999999 it's */ ' secret '", "DO it?...");
+    memset(name + strlen(name), 'a', LS_LITERALS_SHOWN_SIZE);
+    assert_stripped(name, "DO...");
+}
+
 static const char *text_of(struct ls_index_part part, struct ls_piece key)
 {
     static char text[LS_KEY_TEXT_SIZE];
@@ -256,6 +373,10 @@ int main(void)
         cmocka_unit_test(test_key_names_are_bounded),
         cmocka_unit_test(test_victims),
         cmocka_unit_test(test_ring_and_counts),
+        cmocka_unit_test(test_hottest_table_is_named),
+        cmocka_unit_test(test_deadlock_gets_table_of_its_like),
+        cmocka_unit_test(test_deadlock_report),
+        cmocka_unit_test(test_literals),
         cmocka_unit_test(test_key_texts),
         cmocka_unit_test(test_frm_of_any_bytes),
         cmocka_unit_test(test_subjects),

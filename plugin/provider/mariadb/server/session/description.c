@@ -15,6 +15,7 @@
 
 #define TRIES_MAX 100
 #define RETRY_US 100
+#define PARTY_STATEMENT_SIZE 4096
 
 /* The first columns of SHOW PROCESSLIST. */
 enum { PROCESS_ID, PROCESS_USER, PROCESS_HOST, PROCESS_DB, PROCESS_COMMAND };
@@ -41,6 +42,16 @@ const char *ls_description_statement(char *buffer, size_t size)
         ls_thread_sleep(RETRY_US);
     }
     return "";
+}
+
+struct ls_party ls_description_party(void)
+{
+    char buffer[LS_DESCRIPTION_HEAD_SIZE + PARTY_STATEMENT_SIZE];
+    const char *text = describe(buffer, sizeof(buffer), PARTY_STATEMENT_SIZE);
+    struct ls_party party;
+
+    (void)ls_party_parse(text, strlen(text), &party);
+    return party;
 }
 
 struct process {

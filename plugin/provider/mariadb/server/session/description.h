@@ -3,6 +3,8 @@
 #ifndef LS_PROVIDER_MARIADB_SERVER_SESSION_DESCRIPTION_H
 #define LS_PROVIDER_MARIADB_SERVER_SESSION_DESCRIPTION_H
 
+#include "plugin/provider/mariadb/formats/deadlock_report.h"
+
 #include <stdbool.h>
 #include <stddef.h>
 
@@ -11,6 +13,9 @@
  * hold the connection's lock. */
 #define LS_DESCRIPTION_HEAD_SIZE 768
 const char *ls_description_statement(char *buffer, size_t size);
+
+/* Returns the connection's id, account and statement, as far as they can be read without a wait. */
+struct ls_party ls_description_party(void);
 
 /* Whether this is the SQL thread or a worker of an asynchronous replica. */
 bool ls_description_is_of_replica(void);
