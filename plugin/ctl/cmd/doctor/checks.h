@@ -10,6 +10,9 @@ extern const struct ls_doctor_check ls_doctor_nodes_checks[], ls_doctor_safety_c
 /* Runs the check server-features, which nodes.c lists. */
 void ls_doctor_check_server(struct ls_doctor *d, const struct ls_ctl_node *n);
 
+/* Runs the check differences, which nodes.c lists. */
+void ls_doctor_check_differences(struct ls_doctor *d);
+
 /* Runs the check sst-tables, which safety.c lists. */
 void ls_doctor_check_outside_tables(struct ls_doctor *d);
 
