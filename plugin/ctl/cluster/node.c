@@ -2,7 +2,7 @@
 #include "plugin/ctl/cluster/node.h"
 
 #include "gcomm/core/config.h"
-#include "gcomm/options/option_table.h"
+#include "gcomm/options/typed_value.h"
 #include "plugin/ctl/cli/interrupt.h"
 #include "plugin/ctl/cli/option_file.h"
 #include "plugin/ctl/cluster/admin_login.h"
@@ -396,35 +396,10 @@ char *ls_ctl_provider_option(const struct ls_ctl_node *n, const char *name)
     return NULL;
 }
 
-/* The variables of MariaDB 11 are typed: sizes are bytes, and periods seconds. False: the option
- * is text, or the value is invalid. */
-static bool format_as_number(const char *name, const char *value, char *out, size_t size)
-{
-    const struct ls_option_def *def = ls_provider_option_find(name);
-    int64_t whole;
-    double real;
-    bool on;
-
-    switch (def != NULL ? def->type : LS_OPT_STRING) {
-    case LS_OPT_BOOL:
-        return ls_option_parse_bool(value, &on) && snprintf(out, size, "%d", on) > 0;
-    case LS_OPT_INT:
-    case LS_OPT_SIZE:
-        return ls_option_parse_int(value, &whole) && snprintf(out, size, "%" PRId64, whole) > 0;
-    case LS_OPT_PERIOD:
-        return ls_option_parse_period_us(value, &whole) &&
-               snprintf(out, size, "%" PRId64 "e-6", whole) > 0;
-    case LS_OPT_DOUBLE:
-        return ls_option_parse_double(value, &real) && snprintf(out, size, "%.17g", real) > 0;
-    default:
-        return false;
-    }
-}
-
 bool ls_ctl_set_provider_option(struct ls_ctl_node *n, const char *name, const char *value)
 {
     LS_AUTO char *variable = ls_ctl_format("wsrep_provider_%s", name);
-    char number[32];
+    char number[LS_OPTION_NUMBER_SIZE];
     bool ok;
 
     for (char *dot = variable; (dot = strchr(dot, '.')) != NULL;) {
@@ -432,7 +407,7 @@ bool ls_ctl_set_provider_option(struct ls_ctl_node *n, const char *name, const c
     }
     if (json_object_get(n->variables, variable) == NULL) {
         ok = ls_ctl_exec(n, "SET GLOBAL wsrep_provider_options = '%s=%s'", name, value);
-    } else if (format_as_number(name, value, number, sizeof(number))) {
+    } else if (ls_provider_option_as_number(name, value, number)) {
         ok = ls_ctl_exec(n, "SET GLOBAL `%s` = %s", variable, number);
     } else {
         ok = ls_ctl_exec(n, "SET GLOBAL `%s` = '%s'", variable, value);
