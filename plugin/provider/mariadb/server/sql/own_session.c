@@ -15,10 +15,11 @@
 
 #define OPEN_ATTEMPTS 3
 
-/* Without autocommit the session would keep its locks. */
+/* Without autocommit the session would keep its locks. The server's sql_mode may read '' as NULL.
+ */
 static const char settings[] =
-    "SET sql_log_off = 1, NAMES utf8mb3 COLLATE utf8mb3_general_ci, sql_mode = '', "
-    "old_mode = '', autocommit = 1, time_zone = '+00:00', sql_quote_show_create = 1, "
+    "SET sql_log_off = 1, NAMES utf8mb3 COLLATE utf8mb3_general_ci, sql_mode = 0, "
+    "old_mode = 0, autocommit = 1, time_zone = '+00:00', sql_quote_show_create = 1, "
     "lock_wait_timeout = 1, max_statement_time = 0, sql_big_selects = 1, "
     "system_versioning_asof = DEFAULT, "
     "sql_select_limit = 18446744073709551615";
