@@ -68,7 +68,7 @@ endfunction()
 foreach(dir wsrep/base wsrep/os wsrep/service wsrep/writeset
             gcomm/core gcomm/log gcomm/wire gcomm/net gcomm/engine gcomm/options
             certification/traits certification/keys certification/order certification/index
-            sst/state sst/donor sst/transport plugin/sql plugin/binlog plugin/records
+            sst/state sst/donor sst/transport plugin/sql plugin/binlog plugin/records plugin/settings
             plugin/provider plugin/arbitrator plugin/problems plugin/health plugin/status)
   add_subdirectory(${dir})
 endforeach()

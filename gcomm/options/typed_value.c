@@ -6,7 +6,8 @@
 #include <inttypes.h>
 #include <stdio.h>
 
-bool ls_provider_option_as_number(const char *name, const char *value, char out[LS_OPTION_NUMBER_SIZE])
+bool ls_provider_option_as_number(const char *name, const char *value,
+                                  char out[LS_OPTION_NUMBER_SIZE])
 {
     const struct ls_option_def *def = ls_provider_option_find(name);
     const size_t size = LS_OPTION_NUMBER_SIZE;

@@ -15,7 +15,7 @@ string(REGEX REPLACE "(..)" "0x\\1," bytes "${hex}")
 file(GENERATE OUTPUT haproxy_example.c CONTENT "const char ls_haproxy_example[] = {${bytes}0};\n")
 
 add_library(ls_ctl STATIC ${sources} ${CMAKE_CURRENT_BINARY_DIR}/haproxy_example.c)
-target_link_libraries(ls_ctl PUBLIC ls_sql ls_binlog ls_health_probe ls_health_token ls_index ls_problems ls_records ls_state ls_transport ls_log ls_options ls_service ls_os ls_base
+target_link_libraries(ls_ctl PUBLIC ls_sql ls_binlog ls_health_probe ls_health_token ls_index ls_problems ls_records ls_settings ls_state ls_transport ls_log ls_options ls_service ls_os ls_base
                       PkgConfig::JANSSON PkgConfig::MARIADB_CLIENT PkgConfig::CURL PkgConfig::EXPAT m)
 
 add_executable(lockstepctl main.c)

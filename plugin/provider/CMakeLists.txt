@@ -1,6 +1,6 @@
 pkg_check_modules(JANSSON REQUIRED IMPORTED_TARGET jansson)
 pkg_check_modules(ZLIB REQUIRED IMPORTED_TARGET zlib)
-ls_library(provider LINK ls_sql ls_binlog ls_problems ls_records ls_options ls_engine ls_index ls_keys ls_order ls_writeset ls_donor ls_transport ls_state ls_os ls_base PkgConfig::JANSSON
+ls_library(provider LINK ls_sql ls_binlog ls_problems ls_records ls_settings ls_options ls_engine ls_index ls_keys ls_order ls_writeset ls_donor ls_transport ls_state ls_os ls_base PkgConfig::JANSSON
            PkgConfig::ZLIB m)
 
 # The shared object: all of the house inside, nothing but the interface outside (provider.map).

@@ -15,6 +15,7 @@
 #include "plugin/provider/node/ist.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/proxy_clients.h"
+#include "plugin/provider/node/shared_settings.h"
 #include "plugin/provider/node/state.h"
 #include "plugin/provider/node/storage.h"
 #include "plugin/provider/recv/context.h"
@@ -188,7 +189,8 @@ void ls_timers_tick(void *ctx, bool minority)
     ls_locks_tick(p);
     ls_fitness_tick(p);
     const bool may_sync = ls_transparent_steps_tick(p);
-    if (ls_change_watch(p) || may_sync) {
+    const bool has_settings = ls_shared_settings_tick(p);
+    if (ls_change_watch(p) || may_sync || has_settings) {
         ls_state_check_sync(p);
     }
     /* An open stream survives a short partition, but not its client's reaction to error 1047, which

@@ -50,6 +50,10 @@ static const struct ls_state_file files[] = {
     /* The [status of jobs](status.md#jobs), such as the scrub. A node that lacks it learns it from
        the other members */
     ROW("lockstep-jobs.dat", CLUSTER, WITH_DATABASE, REMOVED, REMOVED),
+    /* The [shared settings that need a
+       restart](../operating/settings.md#settings-that-need-a-restart), for the next start. The node
+       writes it anew from the cluster's table */
+    ROW("lockstep-settings.dat", CLUSTER, WITH_DATABASE, REMOVED, REMOVED),
     /* The statement of an open [online or fenced change](alter.md#online-and-fenced), in clear
        text, for a start after a crash */
     ROW("lockstep-change.dat", DATABASE, WITH_DATABASE, REMOVED, REMOVED),

@@ -15,6 +15,13 @@ bool ls_machine_is_container(void)
     return access(LS_CONTAINER_RUN_DIR, F_OK) == 0;
 }
 
+uint64_t ls_machine_memory(void)
+{
+    const long pages = sysconf(_SC_PHYS_PAGES), size = sysconf(_SC_PAGESIZE);
+
+    return pages > 0 && size > 0 ? (uint64_t)pages * (uint64_t)size : 0;
+}
+
 /* False: it is no IP address, or one that says nothing of the machine. */
 static bool text_of(const struct ifaddrs *a, char out[INET6_ADDRSTRLEN])
 {

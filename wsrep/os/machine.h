@@ -20,4 +20,7 @@ struct ls_machine ls_machine_fingerprint(const char *host);
 /* This is a container of our image, whose first process supervises the server. */
 bool ls_machine_is_container(void);
 
+/* Its physical memory in bytes; 0: unknown. */
+uint64_t ls_machine_memory(void);
+
 #endif

@@ -9,6 +9,7 @@
 #include "plugin/ctl/cluster/members.h"
 #include "plugin/ctl/cluster/wait.h"
 #include "plugin/ctl/host/node_files.h"
+#include "plugin/ctl/host/start_settings.h"
 #include "plugin/ctl/os/admin.h"
 #include "plugin/ctl/os/child.h"
 #include "plugin/ctl/os/host.h"
@@ -253,14 +254,18 @@ static enum ls_rc watch_server(struct watch *w, const struct ls_ctl_node *n, str
 
 /* Without a supervisor, nothing else makes the directory of Debian's socket and pid file. The
  * server starts in its data directory, so that a repeated command finds it at once. */
-static enum ls_rc launch_server(struct ls_setup_start *s, struct ls_error *err)
+static enum ls_rc launch_server(struct ls_setup_start *s, bool as_node, struct ls_error *err)
 {
     LS_AUTO char *user = ls_local_server_user(), *option = ls_ctl_format("--user=%s", user);
     LS_AUTO char *datadir = ls_ctl_default_datadir();
-    const char *argv[] = {"mariadbd", option, NULL};
+    LS_AUTO_BY(ls_argv_free) struct ls_argv argv = {0};
 
+    ls_argv_add_all(&argv, (const char *[]){"mariadbd", option, NULL});
+    if (as_node) {
+        ls_start_settings_add(&argv, datadir);
+    }
     LS_TRY(is_supervised() ? LS_OK : ls_local_server_make_run_dirs(user, err));
-    return ls_setup_start(s, "mariadb", argv, datadir, err);
+    return ls_setup_start(s, "mariadb", argv.items, datadir, err);
 }
 
 static bool is_synced_voter(const struct ls_ctl_node *n)
@@ -277,7 +282,7 @@ static enum ls_rc start_server(struct ls_ctl_node *n, bool as_node, struct ls_er
 
     if (!ls_local_server_runs()) {
         ls_ctl_say(LS_CTL_PLAIN, "Starting the server");
-        rc = launch_server(&s, err);
+        rc = launch_server(&s, as_node, err);
     }
     while (rc == LS_OK && !(ls_ctl_connect(n) && (!as_node || is_synced_voter(n)) &&
                             (s.pid == 0 || !is_supervised()))) {

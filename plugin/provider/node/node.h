@@ -28,6 +28,7 @@
  *                  (transparent/client/sequence_rows.h)
  *   ls-events      gives this node's events the cluster's status, if hooked
  *                  (transparent/events/aligner.h)
+ *   ls-shared      gives this node the settings that all share (node/shared_settings.h)
  *   ls-compare     compares definitions after DDL (ddl/compare.h)
  *   ls-discarded   saves the commits that a vote has discarded (apply/discarded.h)
  *   ls-jobs        saves the status of jobs (stats/jobs.h)

@@ -79,11 +79,19 @@ enum ls_rc ls_state_announce(struct ls_provider *p, enum ls_node_state state, bo
     return rc;
 }
 
+static bool (*_Atomic holds_sync)(void);
+
+void ls_state_hold_sync_while(bool (*is_held)(void))
+{
+    atomic_store(&holds_sync, is_held);
+}
+
 void ls_state_check_sync(struct ls_provider *p)
 {
     int64_t applied = ls_monitor_position(&p->apply_order);
+    bool (*is_held)(void) = atomic_load(&holds_sync);
 
-    if (atomic_load(&p->state.phase) != LS_PHASE_JOINED) {
+    if (atomic_load(&p->state.phase) != LS_PHASE_JOINED || (is_held != NULL && is_held())) {
         return;
     }
     uint64_t length = ls_queue_length(&p->queue);

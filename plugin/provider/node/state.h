@@ -19,6 +19,8 @@ enum ls_rc ls_state_announce(struct ls_provider *p, enum ls_node_state state, bo
                              int64_t seqno);
 /* Announces SYNCED once the node has caught up. */
 void ls_state_check_sync(struct ls_provider *p);
+/* That also waits while this function returns true. It is called without a lock. */
+void ls_state_hold_sync_while(bool (*is_held)(void));
 /* Recomputes the flow control limit from options, members and state. */
 void ls_state_update_flow(struct ls_provider *p);
 

@@ -21,6 +21,7 @@
 #include "plugin/provider/node/ist.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/replica.h"
+#include "plugin/provider/node/shared_settings.h"
 #include "plugin/provider/node/source_start.h"
 #include "plugin/provider/node/state.h"
 #include "plugin/provider/node/storage.h"
@@ -648,6 +649,7 @@ void ls_views_final(struct ls_provider *p, void *recv_ctx, struct ls_item *item)
     ls_surveys_halt(p);
     ls_builds_halt(p);
     ls_event_mutex_drain();
+    ls_shared_settings_halt();
     ls_ddl_mark_disconnected(p);
     if (!p->recv->no_state && !atomic_load(&p->state.inconsistent)) {
         /* Without save_final() the next start is as after a crash, and takes the position from the

@@ -1,0 +1,446 @@
+/* See shared_settings.h. */
+#include "plugin/provider/node/shared_settings.h"
+
+#include "plugin/provider/mariadb/server/abi/server.h"
+#include "plugin/provider/mariadb/server/durability/recover.h"
+#include "plugin/provider/mariadb/server/schema/frm_file.h"
+#include "plugin/provider/mariadb/server/session/globals.h"
+#include "plugin/provider/mariadb/server/sql/local_sql.h"
+#include "plugin/provider/mariadb/server/startup/start_options.h"
+#include "plugin/provider/node/state.h"
+
+#include "plugin/settings/rules.h"
+#include "plugin/settings/start_file.h"
+#include "plugin/settings/table.h"
+#include "plugin/sql/edit.h"
+#include "wsrep/base/logger.h"
+#include "wsrep/os/clock.h"
+#include "wsrep/os/machine.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define POLL_US 500000
+#define FIRST_POLL_US 50000
+#define HOLD_US 10000000
+#define HALT_US 5000000
+#define ATTEMPTS 4 /* a server that has only just started refuses some variables */
+#define LINE_SIZE 2200
+#define REASON_SIZE 120
+#define WAITING_MAX 1800 /* bytes; SHOW STATUS cuts a longer value */
+
+static ls_mutex lock = LS_MUTEX_STATIC;
+static ls_cond changed;
+static ls_thread thread;
+static bool is_running, is_in_round;
+static json_t *shown_waiting; /* name: LS_SHARED_PENDING, or the reason */
+static json_int_t shown_stamp = -1;
+static atomic_bool holds_sync;
+
+/* Only the thread uses these, once it runs. Each is an object by names. */
+static json_t *started_with; /* the settings of the start file that this process has got */
+static json_t *own;          /* the values that it had before it followed the table */
+static json_t *done;         /* the stamp, the attempts and any reason of each row that was set */
+static bool has_variables;   /* in `own` */
+
+struct round {
+    struct ls_provider *p;
+    struct ls_own_session session;
+    json_t *rows; /* name: {value, stamp} */
+    json_t *waiting;
+    struct ls_edit start_lines;
+    bool is_unfinished; /* another round is due, even if the table stays */
+};
+
+static const char *text_of(const json_t *object, const char *key)
+{
+    return json_string_value(json_object_get(object, key));
+}
+
+static json_int_t number_of(const json_t *object, const char *key)
+{
+    return json_integer_value(json_object_get(object, key));
+}
+
+/* ---- the start ---- */
+
+static void take_start_line(void *provider, const char *name, const char *value)
+{
+    const struct ls_provider *p = provider;
+    char text[LINE_SIZE];
+    bool has_it;
+
+    if (ls_shared_is_option(name)) {
+        snprintf(text, sizeof(text), "%s=%s", name, value);
+        has_it = ls_provider_options_load(p->options, text, &(struct ls_error){0}) == LS_OK;
+    } else {
+        char *command = ls_start_options_of_command();
+
+        snprintf(text, sizeof(text), LS_SHARED_ARGUMENT "\n", name, value);
+        has_it = command != NULL && strstr(command, text) != NULL;
+        free(command);
+    }
+    if (has_it) {
+        ls_info("Starting with the cluster's setting %s=%s", name, value);
+        json_object_set_new(started_with, name, json_string(value));
+    }
+}
+
+void ls_shared_settings_load(struct ls_provider *p)
+{
+    json_decref(started_with);
+    started_with = json_object();
+    ls_shared_file_each(p->server.data_dir, take_start_line, p);
+}
+
+static bool take_option(void *ctx, const struct ls_option_def *def, const char *value)
+{
+    if (value != NULL && ls_shared_is_allowed(def->name)) {
+        json_object_set_new(own, def->name, json_string(value));
+    }
+    return true;
+}
+
+/* ---- a round ---- */
+
+static void take_row(void *rows, const struct ls_own_row *row)
+{
+    char *const *text = row->values;
+
+    if (text[0] != NULL && text[1] != NULL && text[2] != NULL) {
+        json_object_set_new(rows, text[0],
+                            json_pack("{s:s, s:I}", "value", text[1], "stamp",
+                                      (json_int_t)strtoll(text[2], NULL, 10)));
+    }
+}
+
+static enum ls_rc check(const char *name, const char *value, struct ls_error *err)
+{
+    enum ls_rc rc = ls_shared_check(name, value, err);
+
+    if (rc == LS_OK && json_object_get(own, name) == NULL) {
+        rc = ls_error_set(err, LS_E_NOTFOUND, "this server has no such variable");
+    }
+    return rc != LS_OK ? rc : ls_shared_check_memory(name, value, ls_machine_memory(), err);
+}
+
+/* Returns what `done` is to have for this row. */
+static json_t *take_new(struct round *r, const char *name, const json_t *row, json_int_t attempts)
+{
+    const char *value = text_of(row, "value");
+    struct ls_error err = {0};
+    char reason[REASON_SIZE];
+    bool ok = check(name, value, &err) == LS_OK, is_final = true;
+
+    if (ok && ls_shared_kind_of(name) == LS_SHARED_LIVE) {
+        const unsigned error = ls_globals_set(&r->session, name, value, &err);
+
+        attempts += !ls_local_sql_has_met_lock(error);
+        ok = error == 0;
+        is_final = ok || attempts >= ATTEMPTS;
+        if (ok) {
+            ls_info("Took the cluster's setting %s=%s", name, value);
+        }
+    }
+    if (!ok && is_final) {
+        ls_warn("Cannot take the cluster's setting %.64s: %s. This node goes on without it. Give "
+                "'lockstepctl set' another value, or take it back with --reset",
+                name, err.text);
+    }
+    r->is_unfinished = r->is_unfinished || !is_final;
+    snprintf(reason, sizeof(reason), "%.*s", REASON_SIZE - 1, err.text);
+    json_t *text = ok ? json_null() : json_string(reason);
+    return json_pack("{s:I, s:I, s:b, s:o}", "stamp", number_of(row, "stamp"), "attempts", attempts,
+                     "is_final", is_final, "reason", text != NULL ? text : json_string("refused"));
+}
+
+/* A value that the server has rounded at its start is in force too. */
+static void follow_at_start(struct round *r, const char *name, const char *value)
+{
+    const char *given = text_of(started_with, name);
+    char line[LINE_SIZE];
+
+    snprintf(line, sizeof(line), "%s=%s\n", name, value);
+    ls_edit_append(&r->start_lines, line, strlen(line));
+    if (!ls_shared_is_same(name, value, given != NULL ? given : text_of(own, name))) {
+        json_object_set_new(r->waiting, name, json_string(LS_SHARED_PENDING));
+    }
+}
+
+static void follow_row(struct round *r, const char *name, const json_t *row)
+{
+    json_t *last = json_object_get(done, name);
+    const bool is_same = last != NULL && number_of(last, "stamp") == number_of(row, "stamp");
+
+    if (!is_same || !json_is_true(json_object_get(last, "is_final"))) {
+        last = take_new(r, name, row, is_same ? number_of(last, "attempts") : 0);
+        json_object_set_new(done, name, last);
+    }
+    if (text_of(last, "reason") != NULL) {
+        json_object_set(r->waiting, name, json_object_get(last, "reason"));
+    } else if (ls_shared_kind_of(name) == LS_SHARED_AT_START) {
+        follow_at_start(r, name, text_of(row, "value"));
+    }
+}
+
+/* False: it has met a lock, and is to be repeated. */
+static bool take_back(struct round *r, const char *name)
+{
+    const char *value = text_of(own, name);
+    struct ls_error err = {0};
+
+    if (value == NULL || ls_shared_kind_of(name) != LS_SHARED_LIVE) {
+        return true;
+    }
+    const unsigned error = ls_globals_set(&r->session, name, value, &err);
+    if (error == 0) {
+        ls_info("The cluster's setting %s was taken back. It is %s again", name, value);
+    } else if (!ls_local_sql_has_met_lock(error)) {
+        ls_warn("Cannot return %s to %s: %s. Restart this node to get that value", name, value,
+                err.text);
+    }
+    return !ls_local_sql_has_met_lock(error);
+}
+
+static void follow_rows(struct round *r)
+{
+    const char *name;
+    json_t *item;
+    void *next;
+
+    json_object_foreach_safe(done, next, name, item)
+    {
+        if (json_object_get(r->rows, name) != NULL) {
+            continue;
+        }
+        if (take_back(r, name)) {
+            json_object_del(done, name);
+        } else {
+            r->is_unfinished = true;
+        }
+    }
+    json_object_foreach(r->rows, name, item)
+    {
+        follow_row(r, name, item);
+    }
+    json_object_foreach(started_with, name, item)
+    {
+        if (json_object_get(r->rows, name) == NULL) {
+            json_object_set_new(r->waiting, name, json_string(LS_SHARED_PENDING));
+        }
+    }
+}
+
+/* Without the file, a restart would not bring what is pending. */
+static void save_for_start(struct round *r)
+{
+    const char *lines = r->start_lines.len > 0 ? r->start_lines.text : "", *name;
+    struct ls_error err = {0};
+    json_t *state;
+
+    if (ls_shared_file_write(r->p->server.data_dir, lines, &err) == LS_OK) {
+        return;
+    }
+    json_object_foreach(r->waiting, name, state)
+    {
+        if (strcmp(json_string_value(state), LS_SHARED_PENDING) == 0) {
+            json_string_set(state, "it cannot be saved in the data directory. Check that disk");
+        }
+    }
+}
+
+static void publish(const struct round *r)
+{
+    json_int_t stamp = 0;
+    const char *name;
+    json_t *row;
+
+    json_object_foreach(r->rows, name, row)
+    {
+        stamp += number_of(row, "stamp");
+    }
+    ls_mutex_lock(&lock);
+    json_decref(shown_waiting);
+    shown_waiting = json_deep_copy(r->waiting);
+    shown_stamp = r->is_unfinished ? shown_stamp : stamp;
+    ls_mutex_unlock(&lock);
+}
+
+static bool has_table(void)
+{
+    return !ls_frm_is_missing("mysql", LS_SHARED_TABLE);
+}
+
+/* False: the round is to be repeated. */
+static bool run_round(struct ls_provider *p)
+{
+    static unsigned logged_error;
+    struct round r = {.p = p, .rows = json_object(), .waiting = json_object()};
+    const bool is_there = has_table();
+    const bool needs_sql = is_there || !has_variables || json_object_size(done) > 0;
+    unsigned error = !needs_sql || ls_own_session_open(&r.session) ? 0 : LS_ER_UNKNOWN_ERROR;
+
+    if (error == 0 && !has_variables) {
+        error = ls_globals_read(&r.session, own);
+        has_variables = error == 0;
+    }
+    if (error == 0 && is_there) {
+        error = ls_own_session_query(&r.session, LS_SHARED_SELECT, take_row, r.rows);
+    }
+    if (error == 0) {
+        follow_rows(&r);
+        save_for_start(&r);
+        publish(&r);
+    } else if (is_there && error != logged_error && error != LS_ER_NO_SUCH_TABLE &&
+               !ls_local_sql_has_met_lock(error)) {
+        ls_warn("Cannot read the cluster's settings (error %u), so this node keeps those that it "
+                "has. Check the table mysql." LS_SHARED_TABLE,
+                error);
+        logged_error = error;
+    }
+    if (needs_sql) {
+        ls_own_session_close(&r.session);
+    }
+    free(r.start_lines.text);
+    json_decref(r.waiting);
+    json_decref(r.rows);
+    return error == 0 && !r.is_unfinished;
+}
+
+/* ---- the thread ---- */
+
+static bool may_ask(struct ls_provider *p)
+{
+    return atomic_load(&p->state.storage_up) && ls_state_accepts_commits(p) &&
+           !ls_recover_server_is_starting() && !ls_server_is_shutting_down();
+}
+
+static void *run(void *provider)
+{
+    struct ls_provider *p = provider;
+    int64_t followed = INT64_MIN, pause_us = FIRST_POLL_US;
+
+    ls_mutex_lock(&lock);
+    while (is_running) {
+        if (ls_cond_wait_until(&changed, &lock, ls_clock_us() + pause_us)) {
+            continue;
+        }
+        is_in_round = true;
+        ls_mutex_unlock(&lock);
+        const bool is_ready = may_ask(p);
+        const int64_t applied = ls_monitor_position(&p->apply_order);
+        if (is_ready && applied != followed) {
+            pause_us = POLL_US;
+            if (run_round(p)) {
+                followed = applied;
+                atomic_store(&holds_sync, false);
+            }
+        }
+        ls_mutex_lock(&lock);
+        is_in_round = false;
+        ls_cond_broadcast(&changed);
+    }
+    ls_mutex_unlock(&lock);
+    return NULL;
+}
+
+static bool is_awaited(void)
+{
+    return atomic_load(&holds_sync) && has_table();
+}
+
+void ls_shared_settings_start(struct ls_provider *p)
+{
+    if (ls_shared_is_ignored() || !ls_server_has_tables() || !ls_own_session_known()) {
+        return;
+    }
+    own = json_object();
+    done = json_object();
+    has_variables = false;
+    ls_provider_options_each(p->options, take_option, NULL);
+    ls_cond_init(&changed);
+    ls_mutex_lock(&lock);
+    is_running = ls_thread_start(&thread, "ls-shared", run, p);
+    atomic_store(&holds_sync, is_running);
+    if (!is_running) {
+        ls_warn("Cannot start a thread, so this node lacks the settings of 'lockstepctl set'. "
+                "Check the limits on memory and processes");
+    }
+    ls_mutex_unlock(&lock);
+    ls_state_hold_sync_while(is_awaited);
+}
+
+bool ls_shared_settings_tick(struct ls_provider *p)
+{
+    static int64_t deadline_us;
+    static bool has_held;
+
+    if (!atomic_load(&holds_sync)) {
+        const bool has_ended = has_held;
+
+        has_held = false;
+        deadline_us = 0;
+        return has_ended;
+    }
+    has_held = true;
+    if (!atomic_load(&p->state.storage_up) || !ls_state_accepts_commits(p)) {
+        deadline_us = 0;
+    } else if (deadline_us == 0) {
+        deadline_us = ls_clock_us() + HOLD_US;
+    } else if (ls_clock_us() >= deadline_us) {
+        atomic_store(&holds_sync, false);
+    }
+    return false;
+}
+
+/* The wait is limited, because a SET can need a lock of the thread that disconnects the node. */
+void ls_shared_settings_halt(void)
+{
+    const int64_t deadline_us = ls_clock_us() + HALT_US;
+
+    ls_mutex_lock(&lock);
+    while (is_in_round && ls_cond_wait_until(&changed, &lock, deadline_us)) {
+    }
+    ls_mutex_unlock(&lock);
+}
+
+void ls_shared_settings_stop(void)
+{
+    ls_mutex_lock(&lock);
+    const bool was_running = is_running;
+    is_running = false;
+    json_decref(shown_waiting);
+    shown_waiting = NULL;
+    ls_mutex_unlock(&lock);
+    if (was_running) {
+        ls_cond_broadcast(&changed);
+        ls_thread_join(thread);
+        ls_cond_destroy(&changed);
+    }
+    atomic_store(&holds_sync, false);
+    json_decref(own);
+    json_decref(done);
+    json_decref(started_with);
+    own = done = started_with = NULL;
+}
+
+json_t *ls_shared_settings_status(void)
+{
+    json_t *waiting = json_object(), *state;
+    const char *name;
+    size_t size = 0;
+
+    ls_mutex_lock(&lock);
+    json_object_foreach(shown_waiting, name, state)
+    {
+        size += strlen(name) + json_string_length(state) + sizeof("\"\":\"\",");
+        if (size < WAITING_MAX) {
+            json_object_set_new(waiting, name, json_deep_copy(state));
+        }
+    }
+    json_t *status = json_pack("{s:b, s:I, s:I, s:o}", "ignored", !is_running, "stamp", shown_stamp,
+                               "memory", (json_int_t)ls_machine_memory(), "waiting", waiting);
+    ls_mutex_unlock(&lock);
+    return status;
+}
