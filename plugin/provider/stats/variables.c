@@ -13,6 +13,7 @@
 #include "plugin/provider/node/fulltext.h"
 #include "plugin/provider/node/proxy_clients.h"
 #include "plugin/provider/node/restrictions.h"
+#include "plugin/provider/node/shared_settings.h"
 #include "plugin/provider/node/storage.h"
 #include "plugin/provider/recv/context.h"
 #include "plugin/provider/stats/builds.h"
@@ -145,6 +146,7 @@
     X(transparent, put_flag, atomic_load(&in->p->recv->transparent_since) > 0)                     \
     X(last_generated_id_time, put_unless_zero, ls_generated_ids_last_time())                       \
     X(other_engines, put_text, ls_engine_policy_name(ls_engine_choice()))                          \
+    X(settings, put_json, ls_shared_settings_status())                                             \
     X(converted_rollbacks, put_count, ls_converted_writes_rollbacks())                             \
     X(discarded_commits, put_json, json_incref(ls_inputs_discarded(in)->first))                    \
     X(discarded_count, put_count, ls_inputs_discarded(in)->count)                                  \
