@@ -104,6 +104,7 @@
 #define LS_DA_ERROR 5
 #define LS_MYSQL_ERRMSG_SIZE 512
 #define LS_LONG_TIMEOUT 31536000 /* a year, the most that lock_wait_timeout takes */
+#define LS_SELECT_ACL (1ULL << 0)
 #define LS_PROCESS_ACL (1ULL << 8)
 #define LS_SUPER_ACL (1ULL << 15)
 #define LS_WSREP_OSU_TOI 0

@@ -221,12 +221,22 @@ bool ls_statement_may_be_like(const char *text, size_t len)
     return ls_words_has(&(struct ls_logged_sql){text, len, ""}, "LIKE");
 }
 
-bool ls_statement_checks_other_table(const char *text, size_t len)
+static bool moves_table(const char *text, size_t len)
 {
     const struct ls_logged_sql s = {text, len, ""};
 
-    return ls_statement_names_parent(text, len) || has_unless(&s, "RENAME", "COLUMN|INDEX|KEY") ||
-           has_unless(&s, "CONVERT", "TO");
+    return has_unless(&s, "RENAME", "COLUMN|INDEX|KEY") || has_unless(&s, "CONVERT", "TO");
+}
+
+bool ls_statement_checks_other_table(const char *text, size_t len)
+{
+    return ls_statement_names_parent(text, len) || moves_table(text, len);
+}
+
+/* Without a dot no name has a database, whatever the sql_mode and the character set are. */
+bool ls_statement_checks_only_near_parents(const char *text, size_t len)
+{
+    return memchr(text, '.', len) == NULL && !moves_table(text, len);
 }
 
 bool ls_statement_opens_others(const char *text, size_t len)

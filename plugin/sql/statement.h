@@ -50,6 +50,9 @@ bool ls_statement_names_parent(const char *text, size_t len);
  * replicated the statement: by RENAME TO, CONVERT PARTITION, CONVERT TABLE or REFERENCES. Those of
  * EXCHANGE PARTITION and UNION are checked before. It errs on the side of yes. */
 bool ls_statement_checks_other_table(const char *text, size_t len);
+/* Whether each such table is a foreign key's parent in the session's default database. It errs on
+ * the side of no. */
+bool ls_statement_checks_only_near_parents(const char *text, size_t len);
 
 /* Whether it is CREATE OR REPLACE TABLE, of a table that is not temporary. */
 bool ls_statement_replaces_table(const char *text, size_t len);

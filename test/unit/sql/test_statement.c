@@ -101,6 +101,23 @@ static void test_other_table(void **state)
     assert_false(checks_other("ALTER TABLE preferences ADD renamed INT, ADD to_convert INT"));
 }
 
+static bool is_near(const char *text)
+{
+    return ls_statement_checks_only_near_parents(text, strlen(text));
+}
+
+static void test_near_parents(void **state)
+{
+    (void)state;
+    assert_true(is_near("ALTER TABLE a ADD FOREIGN KEY (x) REFERENCES `b` (x) ON DELETE CASCADE"));
+    assert_true(is_near("ALTER TABLE a RENAME COLUMN x TO y, ADD z INT REFERENCES b (x)"));
+    assert_false(is_near("ALTER TABLE a ADD x INT REFERENCES o /* db */ . b (x)"));
+    assert_false(
+        is_near("ALTER TABLE a ADD x INT REFERENCES b (x), ADD y INT REFERENCES `o`.`b` (x)"));
+    assert_false(is_near("ALTER TABLE a ADD x INT REFERENCES b (x), RENAME TO c"));
+    assert_false(is_near("ALTER TABLE a CONVERT PARTITION p TO TABLE b"));
+}
+
 /* Text that ends anywhere. */
 static void test_cut_off(void **state)
 {
@@ -148,6 +165,7 @@ int main(void)
         cmocka_unit_test(test_definer),
         cmocka_unit_test(test_exchange),
         cmocka_unit_test(test_other_table),
+        cmocka_unit_test(test_near_parents),
         cmocka_unit_test(test_cut_off),
         cmocka_unit_test(test_created_name),
     };

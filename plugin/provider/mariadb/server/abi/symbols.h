@@ -398,6 +398,10 @@ typedef void ls_server_error_handler(unsigned code, const char *text, unsigned l
        int, void *thd, const char *db, const char *table, const void *tables, const void *change,  \
        const void *parents, const void *definition)                                                \
     FN(LS_FOR_BUILD, start_appliers, "_Z21wsrep_create_applierslb", bool, long count, bool locked) \
+    /* a new foreign key is not held */                                                            \
+    FN(0, lacks_access, "_Z12check_accessP3THD11privilege_tPKcPS1_P22st_grant_internal_infobb",    \
+       bool, void *thd, unsigned long long privileges, const char *db, void *granted, void *cache, \
+       bool ignores_tables, bool is_quiet)                                                         \
     /* RSU needs a privilege */                                                                    \
     FN(LS_FOR_LOCAL_WRITES, lacks_privilege, "_Z19check_global_accessP3THD11privilege_tb", bool,   \
        void *thd, unsigned long long privileges, bool is_quiet)                                    \

@@ -208,11 +208,26 @@ bool ls_refuse_names_sequence(void)
     return text == NULL || ls_statement_names_sequence(text->str, text->length);
 }
 
+/* SELECT suffices for a parent. A session keeps its own copy of its global privileges and of those
+ * on its default database, so no REVOKE can change the answer before the statement's turn. */
+static bool may_read_default_database(void)
+{
+    const struct ls_symbols *s = &ls_symbols;
+    void *connection =
+        s->lacks_access != NULL && s->current_db != NULL ? ls_server_connection() : NULL;
+    const struct ls_server_text *db = connection != NULL ? s->current_db(connection) : NULL;
+
+    return db != NULL && db->str != NULL && db->length > 0 &&
+           !s->lacks_access(connection, LS_SELECT_ACL, db->str, NULL, NULL, true, true);
+}
+
 bool ls_refuse_checks_other_table(void)
 {
     const struct ls_server_text *text = ls_session_text();
 
-    return text == NULL || ls_statement_checks_other_table(text->str, text->length);
+    return text == NULL || (ls_statement_checks_other_table(text->str, text->length) &&
+                            !(ls_statement_checks_only_near_parents(text->str, text->length) &&
+                              may_read_default_database()));
 }
 
 bool ls_refuse_may_be_like(void)
