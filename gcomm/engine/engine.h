@@ -100,6 +100,10 @@ struct ls_engine_options {
      * wait; and one from another node's report. Both may be NULL. */
     bool (*next_job)(void *ctx, bool due, char out[LS_REPORT_JOB_SIZE]);
     void (*job_received)(void *ctx, const char *text, size_t size);
+    /* As the chore: this node's excerpt for the next report, with true if that cannot wait; and the
+     * one in each report of another node, which may be empty. Both may be NULL. */
+    bool (*own_excerpt)(void *ctx, char out[LS_REPORT_EXCERPT_SIZE]);
+    void (*excerpt_received)(void *ctx, const struct ls_uuid *from, const char *text, size_t size);
     void (*hint_received)(void *ctx, uint64_t value); /* as the chore (hints.h); may be NULL */
     void *chore_ctx;
     /* Called periodically while a long log is read at the start. */

@@ -31,10 +31,13 @@ void engine_reports_received(struct ls_engine *e, struct engine_peer *p, const s
     if (r->job_size > 0 && e->opt.job_received != NULL) {
         e->opt.job_received(e->opt.chore_ctx, r->job, r->job_size);
     }
+    if (e->opt.excerpt_received != NULL) {
+        e->opt.excerpt_received(e->opt.chore_ctx, &p->id, r->excerpt, r->excerpt_size);
+    }
     p->restart = r->restart;
     p->known.report = *r;
-    p->known.report.job = NULL;
-    p->known.report.job_size = 0;
+    p->known.report.job = p->known.report.excerpt = NULL;
+    p->known.report.job_size = p->known.report.excerpt_size = 0;
     p->known.reported_us = ls_clock_us();
     /* Compared now: later, everything ordered since would count as lag. */
     p->known.lag = r->applied < 0 ? -1 : 0;
@@ -124,13 +127,16 @@ void engine_reports_tick(struct ls_engine *e)
     if (due) {
         r->send_us = e->now_us + SEND_US;
     }
-    char job[LS_REPORT_JOB_SIZE];
+    char job[LS_REPORT_JOB_SIZE], excerpt[LS_REPORT_EXCERPT_SIZE] = "";
     struct ls_report sent = now.own;
     if (e->opt.next_job != NULL && e->opt.next_job(e->opt.chore_ctx, due, job)) {
         sent.job = job;
         sent.job_size = strlen(job);
         due = true;
     }
+    due |= e->opt.own_excerpt != NULL && e->opt.own_excerpt(e->opt.chore_ctx, excerpt);
+    sent.excerpt = excerpt;
+    sent.excerpt_size = strlen(excerpt);
     sent.restart = e->restart.own;
     now.proxy_known = ls_core_is_proxy_checked(e->core, NULL, &now.proxy_checked);
     ls_core_get_status(e->core, &st);

@@ -105,6 +105,16 @@ static struct ls_report_disks get_disks(struct ls_reader *r)
     return valid && !r->failed ? disks : (struct ls_report_disks){0};
 }
 
+/* Returns its size; 0: it is absent or too long. */
+static size_t get_text(struct ls_reader *r, size_t limit, const char **out)
+{
+    const size_t size = ls_get_u16(r);
+    const char *text = (const char *)ls_get_view(r, size);
+
+    *out = !r->failed && size > 0 && size < limit ? text : NULL;
+    return *out != NULL ? size : 0;
+}
+
 size_t ls_report_encode(const struct ls_report *r, uint8_t out[LS_REPORT_FRAME_MAX])
 {
     struct ls_writer w =
@@ -130,6 +140,8 @@ size_t ls_report_encode(const struct ls_report *r, uint8_t out[LS_REPORT_FRAME_M
     ls_put_u8(&w, r->hooks);
     ls_put_u8(&w, r->patches);
     ls_put_u32(&w, r->abilities);
+    ls_put_u16(&w, (uint16_t)r->excerpt_size);
+    ls_put_bytes(&w, r->excerpt, r->excerpt_size);
     LS_ASSERT(!w.failed);
     size_t size = (size_t)(w.pos - out);
     ls_frame_seal(out, LS_FRAME_VERSION, LS_FRAME_REPORT, (uint32_t)(size - LS_FRAME_HEADER_SIZE),
@@ -156,12 +168,7 @@ bool ls_report_decode(const uint8_t *body, size_t size, struct ls_report *out)
     struct ls_reader later = r;
     out->transfer = get_transfer(&later);
     out->transfer.sst_faster = (flags & SST_FASTER) != 0;
-    size_t job_size = ls_get_u16(&later);
-    const uint8_t *job = ls_get_view(&later, job_size);
-    if (!later.failed && job_size > 0 && job_size < LS_REPORT_JOB_SIZE) {
-        out->job = (const char *)job;
-        out->job_size = job_size;
-    }
+    out->job_size = get_text(&later, LS_REPORT_JOB_SIZE, &out->job);
     int64_t lag_us = ls_get_i64(&later);
     out->has_lag = !later.failed && lag_us >= 0 && lag_us <= LS_COUNT_MAX;
     out->lag_us = out->has_lag ? lag_us : 0;
@@ -175,6 +182,7 @@ bool ls_report_decode(const uint8_t *body, size_t size, struct ls_report *out)
     const uint32_t abilities = ls_get_u32(&later);
     out->patches = !later.failed ? patches : LS_PATCHING_UNKNOWN;
     out->abilities = !later.failed ? abilities : 0;
+    out->excerpt_size = get_text(&later, LS_REPORT_EXCERPT_SIZE, &out->excerpt);
     for (const char *c = out->version; *c != '\0'; c++) {
         if (ls_text_is_control(*c)) {
             return false;

@@ -11,17 +11,22 @@
  *      1  1 if it is drained, plus 2 if it runs no replica, plus 4 if an SST would be much faster
  *         than its IST, plus 8 if a proxy's clients commit on it beside the writer
  *         its version, a string
- *      8  a seqno at which no schema change was open (rule 39, schema changes on each node); 0:
- * none its SST or IST: the phase (1; 0: there is none), 1 if the node sends (1), the amounts done
- * and in all and the rate a second (8 each), the seconds since it began (4), and the other node's
- * name the status of a job, a string (plugin/provider/stats/jobs.h); empty: none 8  a replica's
- * lag, in microseconds; -1: none the fields of struct ls_restart_statement, with one byte for the
- * count (rule 55, restart after lost logs); all zeros: none the count of its disks (1), and for
- * each the fields of struct ls_report_disk 4  the number of its client connections; 2^32 - 1:
- * unknown 1  what its server offers cluster.transparent, enum ls_report_hooks 1  how its server is
- * patched, enum ls_report_patching 4  what that server can do (plugin/records/abilities.h). It
- * counts only once the byte for cluster.transparent is known (rule 70, members whose servers
- * differ)
+ *      8  a seqno at which no schema change was open (rule 39, schema changes on each node);
+ *         0: none
+ *     30  its SST or IST: the phase (1; 0: there is none), 1 if the node sends (1), the amounts
+ *         done and in all and the rate a second (8 each), and the seconds since it began (4)
+ *         the other node of that transfer, a string
+ *         the status of a job, a string (plugin/provider/stats/jobs.h); empty: none
+ *      8  a replica's lag, in microseconds; -1: none
+ *    83+  the fields of struct ls_restart_statement, with one byte for the count (rule 55, restart
+ *         after lost logs); all zeros: none
+ *     1+  the count of its disks, and for each the fields of struct ls_report_disk
+ *      4  the number of its client connections; 2^32 - 1: unknown
+ *      1  what its server offers cluster.transparent, enum ls_report_hooks
+ *      1  how its server is patched, enum ls_report_patching
+ *      4  what that server can do (plugin/records/abilities.h). It counts only once the byte for
+ *         cluster.transparent is known (rule 70, members whose servers differ)
+ *     2+  the variables that show its problems, a string (plugin/problems/peers.h); empty: none
  *
  * A reader ignores further fields. Wire version 9 may leave out empty fields at the end. */
 #ifndef LS_WIRE_REPORT_H
@@ -32,12 +37,13 @@
 
 #define LS_REPORT_VERSION_SIZE 48
 #define LS_REPORT_JOB_SIZE 2000
+#define LS_REPORT_EXCERPT_SIZE 1900
 #define LS_REPORT_DISKS 3
 #define LS_REPORT_PATH_SIZE 96
 #define LS_REPORT_FRAME_MAX                                                                        \
     (LS_FRAME_HEADER_SIZE + 29 + LS_REPORT_VERSION_SIZE + 32 + LS_NAME_SIZE + 2 +                  \
      LS_REPORT_JOB_SIZE + 8 + sizeof(struct ls_restart_statement) +                                \
-     sizeof(struct ls_report_disks) + 4 + 1 + 5)
+     sizeof(struct ls_report_disks) + 4 + 1 + 5 + 2 + LS_REPORT_EXCERPT_SIZE)
 
 enum { LS_DISK_DATA = 1, LS_DISK_LOG = 2, LS_DISK_BINLOG = 4 };
 
@@ -96,6 +102,8 @@ struct ls_report {
     uint8_t hooks;   /* enum ls_report_hooks */
     uint8_t patches; /* enum ls_report_patching, or a later release's value */
     uint32_t abilities;
+    const char *excerpt; /* as the job, and below LS_REPORT_EXCERPT_SIZE */
+    size_t excerpt_size;
 };
 
 /* Writes the whole frame, and returns its size. */

@@ -2,6 +2,7 @@
 #include "plugin/health/metrics.h"
 
 #include "plugin/health/job_metrics.h"
+#include "plugin/health/text.h"
 #include "plugin/problems/disks.h"
 #include "plugin/problems/missing.h"
 
@@ -520,6 +521,60 @@ static bool is_alike(const json_t *a, const json_t *b)
            json_equal(json_object_get(a, "level"), json_object_get(b, "level"));
 }
 
+static void text_label(FILE *f, const char *name, const char *text)
+{
+    char *steady = ls_health_text_without_figures(text);
+
+    fprintf(f, ",%s=\"", name);
+    label(f, steady);
+    fputc('"', f);
+    free(steady);
+}
+
+/* Returns the problem's line, for free(); NULL: no memory. */
+static char *line_of(const json_t *problem)
+{
+    char *line = NULL;
+    size_t size;
+    FILE *f = open_memstream(&line, &size);
+
+    if (f == NULL) {
+        return NULL;
+    }
+    fprintf(f, "lockstep_problem_info{code=\"%s\",level=\"%s\",member=\"",
+            ls_problems_field(problem, "code"), ls_problems_field(problem, "level"));
+    label(f, ls_problems_field(problem, "node"));
+    fputc('"', f);
+    text_label(f, "title", ls_problems_field(problem, "title"));
+    text_label(f, "detail", ls_problems_field(problem, "detail"));
+    fputs("} 1\n", f);
+    if (fclose(f) != 0) {
+        free(line);
+        return NULL;
+    }
+    return line;
+}
+
+/* Problems that differ only in figures are one series. */
+static void put_problem_texts(FILE *f, const json_t *problems)
+{
+    json_auto_t *written = json_object();
+
+    if (json_array_size(problems) > 0) {
+        head(f, "lockstep_problem_info", "gauge",
+             "Each problem with its advice in labels; the value is always 1.");
+    }
+    for (size_t i = 0; i < json_array_size(problems) && i < LS_METRICS_LABELS_MAX; i++) {
+        char *line = line_of(json_array_get(problems, i));
+
+        if (line != NULL && json_object_get(written, line) == NULL) {
+            json_object_set_new(written, line, json_true());
+            fputs(line, f);
+        }
+        free(line);
+    }
+}
+
 /* Those of /health, but for the limits of this endpoint's own policy. */
 static void put_problems(FILE *f, const struct ls_health_sample *s, bool disabled)
 {
@@ -529,6 +584,7 @@ static void put_problems(FILE *f, const struct ls_health_sample *s, bool disable
     json_t *problems = json_object_get(report, "problems");
     flag(f, "lockstep_healthy", json_is_true(json_object_get(report, "healthy")),
          "1 if this node knows of no error and no warning.");
+    put_problem_texts(f, problems);
     if (json_array_size(problems) > 0) {
         head(f, "lockstep_problems", "gauge", "The problems that this node knows of, by code.");
     }

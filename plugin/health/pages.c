@@ -190,6 +190,17 @@ static json_t *reasons_of(const struct ls_health_verdict *v)
     return list;
 }
 
+/* The live page leads on to these while the server is down. They are public. */
+static void set_last_members(json_t *o, const struct ls_health *h)
+{
+    struct ls_health_sample *last = ls_health_sampler_last_answer(h->sampler);
+
+    if (last != NULL) {
+        set_rows(o, "last_member_rows", last, "lockstep_member_row");
+    }
+    ls_health_sample_unref(last);
+}
+
 static void report_page(const struct ls_health *h, const struct ls_health_sample *s,
                         const struct ls_health_verdict *v, bool disabled, enum ls_token_state token,
                         struct ls_health_reply *out)
@@ -210,6 +221,7 @@ static void report_page(const struct ls_health *h, const struct ls_health_sample
     json_object_set_new(o, "reasons", reasons_of(v));
     ls_health_add_problems(o, s, &h->opt.policy, disabled);
     json_object_set_new(o, "time_ms", json_integer(ls_clock_wall_ms()));
+    json_object_set_new(o, "health_port", json_integer(h->opt.port));
     if (v->answers) {
         set_text(o, "node", s, "wsrep_node_name");
         set_text(o, "state", s, "wsrep_local_state_comment");
@@ -231,6 +243,8 @@ static void report_page(const struct ls_health *h, const struct ls_health_sample
         set_json(o, "transfer", s, "lockstep_transfer_table");
         json_object_set_new(o, "read_only", json_boolean(ls_health_sample_is_on(s, "read_only")));
         set_details(o, s);
+    } else {
+        set_last_members(o, h);
     }
     out->type = "application/json";
     out->body = json_dumps(o, JSON_INDENT(2) | JSON_REAL_PRECISION(12));

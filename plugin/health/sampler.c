@@ -30,7 +30,7 @@ struct ls_health_sampler {
     int64_t asked_us; /* start of the query in flight; 0: none */
     int64_t taken_us; /* when `last` was asked for; 0: never */
     char proxies[LS_HEALTH_PROXIES_SIZE];
-    struct ls_health_sample *last;
+    struct ls_health_sample *last, *last_answer;
     struct ls_health_sample *none;  /* the answer that there is none */
     struct waiter *waiters, **tail; /* by due_us */
 };
@@ -105,6 +105,10 @@ static void *asking_thread(void *arg)
         ls_mutex_lock(&s->lock);
         struct ls_health_sample *old = s->last;
         s->last = ls_health_sample_ref(sample);
+        if (ls_health_sample_failure(sample) == NULL) {
+            ls_health_sample_unref(s->last_answer);
+            s->last_answer = ls_health_sample_ref(sample);
+        }
         s->taken_us = s->asked_us;
         s->asked_us = 0;
         struct waiter *list = take_all(s);
@@ -198,6 +202,7 @@ void ls_health_sampler_destroy(struct ls_health_sampler *s)
         return;
     }
     ls_health_sample_unref(s->last);
+    ls_health_sample_unref(s->last_answer);
     ls_health_sample_unref(s->none);
     ls_mutex_destroy(&s->lock);
     ls_cond_destroy(&s->wanted);
@@ -235,6 +240,18 @@ static bool enqueue(struct ls_health_sampler *s, int64_t now_us, ls_health_answe
         ls_cond_signal(&s->wanted);
     }
     return true;
+}
+
+struct ls_health_sample *ls_health_sampler_last_answer(struct ls_health_sampler *s)
+{
+    if (s == NULL) {
+        return NULL;
+    }
+    ls_mutex_lock(&s->lock);
+    struct ls_health_sample *sample =
+        s->last_answer != NULL ? ls_health_sample_ref(s->last_answer) : NULL;
+    ls_mutex_unlock(&s->lock);
+    return sample;
 }
 
 void ls_health_sampler_note_proxy(struct ls_health_sampler *s, const char *address)

@@ -47,6 +47,10 @@ void ls_health_sampler_destroy(struct ls_health_sampler *s);
  * caller's reference; never NULL. */
 struct ls_health_sample *ls_health_sampler_wait(struct ls_health_sampler *s);
 
+/* Returns the last sample that has not failed, however old; the caller's reference. NULL: there is
+ * none, or s is NULL. */
+struct ls_health_sample *ls_health_sampler_last_answer(struct ls_health_sampler *s);
+
 /* Adds a numeric address to LS_HEALTH_PROXIES of the next sample. */
 void ls_health_sampler_note_proxy(struct ls_health_sampler *s, const char *address);
 

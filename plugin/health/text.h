@@ -6,4 +6,9 @@
 /* In place: what is no UTF-8, and control characters, become question marks. */
 void ls_health_text_tidy(char *text);
 
+/* Returns the text with N in place of each number that may change while a problem lasts, for
+ * free(). In a metric's label every change would begin a new series. Names, addresses and the
+ * numbers of connections and errors stay. */
+char *ls_health_text_without_figures(const char *text);
+
 #endif

@@ -3,12 +3,11 @@
 
 #include "plugin/health/sampler.h"
 #include "plugin/health/text.h"
-#include "plugin/problems/alter.h"
-#include "plugin/problems/discarded.h"
 #include "plugin/problems/jobs.h"
 #include "plugin/problems/members.h"
 #include "plugin/problems/missing.h"
 #include "plugin/problems/node.h"
+#include "plugin/problems/peers.h"
 #include "plugin/problems/serving.h"
 
 #include <inttypes.h>
@@ -242,16 +241,18 @@ void ls_health_add_problems(json_t *o, const struct ls_health_sample *s,
     json_t *missing = ls_missing_nodes(&f, rows), *jobs = ls_jobs_of(&f, 1);
     struct ls_problems p = {0};
 
-    ls_problems_of_long_ddl(&p, &f);
+    ls_problems_of_statements(&p, &f);
+    ls_peers_apply(&p, &f, rows, ls_problems_of_statements);
     find_problems(&p, s, policy, disabled);
+    ls_problems_of_setup(&p, &f);
+    ls_peers_apply(&p, &f, rows, ls_problems_of_node);
+    ls_peers_apply(&p, &f, rows, ls_problems_of_setup);
     ls_problems_of_missing(&p, &f, missing);
     ls_problems_of_unmatched(&p, &f, rows);
-    ls_problems_of_discarded(&p, &f);
-    ls_problems_of_differences(&p, &f);
-    ls_problems_of_mismatches(&p, &f);
-    ls_problems_of_open_alter(&p, &f);
     ls_problems_of_members(&p, &f, rows);
-    ls_problems_of_setup(&p, &f);
+    if (ls_problems_has(&p, LS_PROBLEM_NO_QUORUM) || ls_problems_has(&p, LS_PROBLEM_STARTING)) {
+        ls_problems_of_lost_quorum(&p, &f, rows);
+    }
     ls_problems_of_jobs(&p, jobs);
     json_object_set_new(o, "healthy", json_boolean(!p.faulty));
     json_object_set_new(o, "problems", ls_problems_finish(&p));

@@ -174,16 +174,27 @@ bool ls_problems_has(const struct ls_problems *p, enum ls_problem_code code)
     return ((code < 64 ? p->found : p->found_later) & LS_PROBLEM_BIT(code % 64)) != 0;
 }
 
-/* Several nodes may report the same about the cluster, and long DDL makes commits wait on all. */
+static bool has_code(const json_t *entry, enum ls_problem_code code)
+{
+    return strcmp(ls_problems_field(entry, "code"), code_names[code]) == 0;
+}
+
+/* Several nodes may report the same about the cluster, each with its own times for flow control.
+ * Long DDL makes commits wait on all. */
 static bool is_repetition(const struct ls_problems *p, const json_t *listed, const json_t *entry)
 {
+    const bool by_title =
+        has_code(entry, LS_PROBLEM_FLOW_CONTROL) || has_code(entry, LS_PROBLEM_FLOW_CONTROL_RECENT);
+
     for (size_t i = 0; i < json_array_size(listed); i++) {
-        if (json_equal(json_array_get(listed, i), entry)) {
+        const json_t *other = json_array_get(listed, i);
+
+        if (by_title ? json_equal(json_object_get(other, "title"), json_object_get(entry, "title"))
+                     : json_equal(other, entry)) {
             return true;
         }
     }
-    return ls_problems_has(p, LS_PROBLEM_LONG_DDL) &&
-           strcmp(ls_problems_field(entry, "code"), code_names[LS_PROBLEM_COMMITS_WAIT]) == 0;
+    return ls_problems_has(p, LS_PROBLEM_LONG_DDL) && has_code(entry, LS_PROBLEM_COMMITS_WAIT);
 }
 
 json_t *ls_problems_finish(struct ls_problems *p)

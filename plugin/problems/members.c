@@ -137,7 +137,8 @@ static struct voters count_voters(const json_t *rows)
     return v;
 }
 
-bool ls_members_cut_off_by_disk(const struct ls_facts *f, const json_t *rows)
+/* That node has disconnected for lack of space, so its list says nothing of the other nodes. */
+static bool is_cut_off_by_disk(const struct ls_facts *f, const json_t *rows)
 {
     for (size_t i = 0; i < json_array_size(rows); i++) {
         const json_t *row = json_array_get(rows, i);
@@ -161,7 +162,7 @@ void ls_problems_of_members(struct ls_problems *p, const struct ls_facts *f, con
             ls_problems_of_disks(p, row);
         }
     }
-    if ((ls_facts_is_fenced(f) || ls_members_cut_off_by_disk(f, rows)) && !ls_facts_has_quorum(f)) {
+    if ((ls_facts_is_fenced(f) || is_cut_off_by_disk(f, rows)) && !ls_facts_has_quorum(f)) {
         return; /* it is isolated on purpose */
     }
     for (size_t i = 0; i < json_array_size(rows); i++) {
@@ -181,6 +182,17 @@ void ls_problems_of_members(struct ls_problems *p, const struct ls_facts *f, con
                         "One failure can stop the cluster");
         ls_problems_detail(p, "it has %zu working voter%s", voters.working,
                            voters.working == 1 ? "" : "s");
+    }
+}
+
+void ls_problems_of_lost_quorum(struct ls_problems *p, const struct ls_facts *f, const json_t *rows)
+{
+    if (!ls_facts_has_quorum(f) && !ls_facts_is_fenced(f) && !is_cut_off_by_disk(f, rows) &&
+        !ls_facts_is(f, "wsrep_cluster_status", "Disconnected") &&
+        !ls_facts_is_on(f, "lockstep_superseded")) {
+        ls_problems_add(p, LS_LEVEL_NOTE, LS_PROBLEM_RECOVER, NULL,
+                        "Start the missing nodes. If they are lost for good, see 'lockstepctl "
+                        "recover --help'");
     }
 }
 

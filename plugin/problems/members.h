@@ -8,8 +8,9 @@
 
 /* f is the node whose list it is. */
 void ls_problems_of_members(struct ls_problems *p, const struct ls_facts *f, const json_t *rows);
-/* That node has disconnected for lack of space, so its list says nothing of the other nodes. */
-bool ls_members_cut_off_by_disk(const struct ls_facts *f, const json_t *rows);
+/* Adds the advice for a cluster without quorum, unless f's node is isolated for another reason. */
+void ls_problems_of_lost_quorum(struct ls_problems *p, const struct ls_facts *f,
+                                const json_t *rows);
 /* {"title", "detail"} for a cluster without problems; for json_decref(). */
 json_t *ls_problems_all_well(const struct ls_facts *f, const json_t *rows);
 

@@ -1,6 +1,8 @@
 /* The rules for one node. */
 #include "plugin/problems/node.h"
 
+#include "plugin/problems/alter.h"
+#include "plugin/problems/discarded.h"
 #include "plugin/problems/server.h"
 #include "plugin/problems/writer.h"
 #include "plugin/records/needed_settings.h"
@@ -309,7 +311,9 @@ static long long number_in(const json_t *object, const char *key)
     return json_integer_value(json_object_get(object, key));
 }
 
-void ls_problems_of_long_ddl(struct ls_problems *p, const struct ls_facts *f)
+/* DDL that all nodes execute is added once. The last step of a build is added for each node that is
+ * late with it. */
+static void check_long_ddl(struct ls_problems *p, const struct ls_facts *f)
 {
     json_t *ddl = ls_facts_json(f, "lockstep_long_ddl");
     const char *statement = ls_problems_field(ddl, "statement");
@@ -353,7 +357,7 @@ void ls_problems_of_long_ddl(struct ls_problems *p, const struct ls_facts *f)
     json_decref(ddl);
 }
 
-void ls_problems_of_differences(struct ls_problems *p, const struct ls_facts *f)
+static void check_differences(struct ls_problems *p, const struct ls_facts *f)
 {
     json_t *all = ls_facts_json(f, "lockstep_ddl_differences");
     long long more =
@@ -385,7 +389,7 @@ void ls_problems_of_differences(struct ls_problems *p, const struct ls_facts *f)
     json_decref(all);
 }
 
-void ls_problems_of_mismatches(struct ls_problems *p, const struct ls_facts *f)
+static void check_mismatches(struct ls_problems *p, const struct ls_facts *f)
 {
     json_t *all = ls_facts_json(f, "lockstep_ddl_mismatches");
 
@@ -401,4 +405,13 @@ void ls_problems_of_mismatches(struct ls_problems *p, const struct ls_facts *f)
                            number_in(m, "seqno"));
     }
     json_decref(all);
+}
+
+void ls_problems_of_statements(struct ls_problems *p, const struct ls_facts *f)
+{
+    check_long_ddl(p, f);
+    ls_problems_of_discarded(p, f);
+    check_differences(p, f);
+    check_mismatches(p, f);
+    ls_problems_of_open_alter(p, f);
 }

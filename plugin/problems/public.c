@@ -159,7 +159,7 @@ static char *foreign_value(const char *name, const char *value)
                : ls_strdup(value);
 }
 
-char *ls_public_value(const char *name, const char *value)
+static char *value_of(const char *name, const char *value)
 {
     if (is_figure(value)) {
         return ls_strdup(value);
@@ -173,4 +173,28 @@ char *ls_public_value(const char *name, const char *value)
            : strcasecmp(name, "conflict_table") == 0 ? sum_of_conflicts(value)
            : strcasecmp(name, "apply_wait") == 0     ? head_of_wait(value)
                                                      : ls_strdup(LS_PUBLIC_HIDDEN);
+}
+
+/* Its fields are another node's variables (peers.h). */
+static char *public_excerpt(const char *value)
+{
+    json_auto_t *excerpt = json_loads(value, 0, NULL);
+    json_t *shown = json_is_object(excerpt) ? json_object() : NULL, *field;
+    const char *name;
+
+    json_object_foreach(excerpt, name, field)
+    {
+        char *text = value_of(name, ls_problems_field(excerpt, name));
+
+        json_object_set_new(shown, name, json_string(text));
+        free(text);
+    }
+    return text_of(shown);
+}
+
+char *ls_public_value(const char *name, const char *value)
+{
+    static const char *const excerpts[] = {OWN_PREFIX "peer_row_"};
+
+    return IS_AMONG(name, excerpts) ? public_excerpt(value) : value_of(name, value);
 }

@@ -25,6 +25,7 @@
 #include "plugin/provider/recv/context.h"
 #include "plugin/provider/set_option.h"
 #include "plugin/provider/start_position.h"
+#include "plugin/provider/stats/excerpts.h"
 #include "plugin/provider/stats/jobs.h"
 #include "plugin/provider/timers.h"
 #include "plugin/provider/transfer/context.h"
@@ -127,6 +128,8 @@ static void fill_engine_options(struct ls_provider *p, const struct ls_provider_
     o->binlog_dir = ls_disk_space_binlog_dir;
     o->next_job = ls_jobs_next;
     o->job_received = ls_jobs_received;
+    o->own_excerpt = ls_excerpts_own;
+    o->excerpt_received = ls_excerpts_received;
     o->hint_received = ls_transparent_steps_hint;
     o->chore_ctx = p;
     o->diverged = ls_joiner_distrust;

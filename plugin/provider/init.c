@@ -43,6 +43,7 @@
 #include "plugin/provider/restore/mode.h"
 #include "plugin/provider/set_option.h"
 #include "plugin/provider/start_position.h"
+#include "plugin/provider/stats/excerpts.h"
 #include "plugin/provider/stats/export.h"
 #include "plugin/provider/stats/jobs.h"
 #include "plugin/provider/stats/rotation.h"
@@ -305,6 +306,7 @@ wsrep_status_t ls_init_provider(wsrep_t *self, const struct wsrep_init_args *arg
     ls_rotation_open(p);
     ls_provider_options_set_hook(p->options, ls_set_option_hook, p);
     ls_status_socket_start();
+    ls_excerpts_start();
     return WSREP_OK;
 }
 
@@ -318,6 +320,7 @@ void ls_init_free(wsrep_t *self)
     self->ctx = NULL;
     ls_outsiders_stop();
     ls_mirror_stop();
+    ls_excerpts_stop();
     ls_status_socket_stop();
     ls_rotation_close(p);
     ls_export_close(p);

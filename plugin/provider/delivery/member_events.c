@@ -94,6 +94,8 @@ void ls_member_events_state(struct ls_provider *p, const struct ls_member *m,
     }
     if (s->state != m->state) {
         ls_timeline_add(&p->timeline, "state", LS_TIMELINE_INFO, "%s is %s", m->name,
-                        ls_node_state_text(s->state));
+                        s->state == LS_NODE_DONOR && s->desynced
+                            ? "desynced, or has left flow control"
+                            : ls_node_state_text(s->state));
     }
 }

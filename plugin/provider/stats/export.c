@@ -5,6 +5,7 @@
 #include "plugin/provider/node/proxy_clients.h"
 #include "plugin/provider/stats/conflicts.h"
 #include "plugin/provider/stats/events.h"
+#include "plugin/provider/stats/excerpts.h"
 #include "plugin/provider/stats/jobs.h"
 #include "plugin/provider/stats/members.h"
 #include "plugin/provider/stats/proxy_checks.h"
@@ -91,16 +92,26 @@ static void pack(void *ctx, const char *name, const char *value)
     k->out->vars[k->out->count++].value = copy;
 }
 
-static int export_part(struct ls_variable_range part, struct lockstep_status *out)
+static void each_in(struct ls_variable_range part, ls_variable_fn *fn, void *ctx)
 {
-    out->count = 0;
     ls_mutex_lock(&gate);
     struct ls_members *all = in_use != NULL ? ls_members_read(in_use) : NULL;
     if (all != NULL) {
-        ls_variables_each(in_use, all, part, pack, &(struct packing){.out = out});
+        ls_variables_each(in_use, all, part, fn, ctx);
     }
     ls_mutex_unlock(&gate);
     free(all);
+}
+
+void ls_export_each_variable(void (*fn)(void *ctx, const char *name, const char *value), void *ctx)
+{
+    each_in((struct ls_variable_range){0, SIZE_MAX}, fn, ctx);
+}
+
+static int export_part(struct ls_variable_range part, struct lockstep_status *out)
+{
+    out->count = 0;
+    each_in(part, pack, &(struct packing){.out = out});
     return out->count > 0 ? 0 : -1;
 }
 
@@ -129,6 +140,7 @@ static void add_rows(struct ls_provider *p, enum lockstep_rows which, struct ls_
             rows->count = 0;
             ls_members_add_missing_rows(all, rows);
             ls_trust_add_rows(&all->config.trust, rows);
+            ls_excerpts_add_rows(all, rows);
         }
         free(all);
         ls_jobs_add_rows(p, rows);

@@ -55,18 +55,24 @@ static bool drop_longest(json_t *row)
     return longest != NULL && json_object_del(row, longest) == 0;
 }
 
-void ls_rows_add(struct ls_status_rows *rows, json_t *row)
+void ls_rows_dump(json_t *row, char *out, size_t size)
 {
     const size_t flags = JSON_COMPACT | JSON_ENSURE_ASCII | JSON_REAL_PRECISION(6);
-    char name[48], text[LS_ROW_BYTES_MAX + 1];
     size_t len;
 
     do {
-        len = json_dumpb(row, text, LS_ROW_BYTES_MAX, flags);
-    } while (len > LS_ROW_BYTES_MAX && drop_longest(row));
+        len = json_dumpb(row, out, size - 1, flags);
+    } while (len >= size && drop_longest(row));
+    out[len < size ? len : 0] = '\0';
+}
+
+void ls_rows_add(struct ls_status_rows *rows, json_t *row)
+{
+    char name[48], text[LS_ROW_BYTES_MAX + 1];
+
+    ls_rows_dump(row, text, sizeof(text));
     json_decref(row);
-    if (len > 0 && len <= LS_ROW_BYTES_MAX) {
-        text[len] = '\0';
+    if (text[0] != '\0') {
         snprintf(name, sizeof(name), "%s_%02u", rows->prefix, rows->count++);
         rows->fn(rows->ctx, name, text);
     }

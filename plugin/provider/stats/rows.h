@@ -19,6 +19,9 @@ struct ls_status_rows {
 /* Passes the row on as ASCII, and takes its reference. If it is too long, its longest strings are
  * left out. */
 void ls_rows_add(struct ls_status_rows *rows, json_t *row);
+/* Writes the row as ASCII, after it has removed its longest strings until it fits; "" if it never
+ * does. */
+void ls_rows_dump(json_t *row, char *out, size_t size);
 
 /* A JSON string of any bytes. Those that are not UTF-8 are read as Latin-1. */
 json_t *ls_rows_string(const char *text);

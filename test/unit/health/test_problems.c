@@ -1,11 +1,14 @@
 /* The rules of plugin/problems, through the report of the health endpoint. */
+#include "plugin/health/text.h"
 #include "plugin/health/verdict.h"
 #include "plugin/problems/list.h"
+#include "plugin/problems/peers.h"
 
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include <cmocka.h>
@@ -153,6 +156,74 @@ static void test_fence(void **state)
           "note rejects-queries: a rejects queries (wsrep_reject_queries)");
 }
 
+#define PEER(state, more)                                                                          \
+    "lockstep_peer_row_00={\"uuid\":\"B\",\"wsrep_local_state\":\"" state "\","                    \
+    "\"wsrep_cluster_status\":\"Primary\",\"wsrep_ready\":\"ON\"" more "}"
+#define B(more) ROW(1, "b", ",\"uuid\":\"B\"" more) THREE
+
+static void test_peers(void **state)
+{
+    check(PEER("4", ",\"lockstep_write_obstacle\":\"wsrep_on\"") B(""),
+          "error no-provider: b does not replicate");
+    check(PEER("4", ",\"lockstep_refused_full\":\"ON\",\"lockstep_writer_name\":\"b\"") B(""),
+          "error refuses-connections: b refuses new connections");
+    check(PEER("4", ",\"lockstep_certificate_days\":\"3\"") B(""),
+          "warning certificate: b needs a new certificate");
+    /* A node's own word replaces its row. */
+    check(PEER("3", ",\"lockstep_flow_control_left\":\"ON\",\"lockstep_apply_stalled\":\"ON\"")
+              B(",\"state\":\"Donor/Desynced\",\"stalled\":true"),
+          "error stalled: b is stalled; warning slow: b applies too slowly");
+    check("lockstep_peer_row_00={\"uuid\":\"B\"}" B(",\"stalled\":true"),
+          "error member-not-synced: b is stalled");
+    check("lockstep_flow_control_by=c,2s " PEER("4", ",\"lockstep_flow_control_by\":\"c,1s\"")
+              B(""),
+          "warning flow-control: Flow control pauses writes");
+    check("lockstep_expected_size=3 " PEER("2", "") THREE,
+          "All 3 nodes are synced. The cluster keeps quorum if any one node fails");
+}
+
+static void test_excerpt(void **state)
+{
+    json_auto_t *well = json_pack("{s:s, s:s, s:s}", "wsrep_local_state", "4",
+                                  "wsrep_cluster_status", "Primary", "wsrep_ready", "ON");
+    json_auto_t *all = json_pack("{s:s, s:s, s:s}", "lockstep_apply_stalled", "OFF",
+                                 "lockstep_certificate_days", "300", "lockstep_term", "7");
+    uint64_t before, after;
+
+    json_object_update(all, well);
+    json_auto_t *none = ls_peers_excerpt(all, "a", &before);
+    assert_true(json_is_object(none) && json_object_size(none) == 0);
+    json_object_set_new(well, "lockstep_stuck", json_string("its disk"));
+    json_object_update(all, well);
+    json_auto_t *needed = ls_peers_excerpt(all, "a", &after);
+    assert_true(json_equal(needed, well));
+    assert_true(before != after);
+    json_object_set_new(all, "lockstep_write_obstacle", json_string("wsrep_on"));
+    json_auto_t *off = ls_peers_excerpt(all, "a", &after);
+    assert_string_equal(ls_problems_field(off, "wsrep_local_state"), "4");
+}
+
+static void test_advice_without_quorum(void **state)
+{
+    check("wsrep_cluster_status=non-Primary",
+          "error no-quorum: a has no quorum, and commits nothing; note recover: Start the missing "
+          "nodes. If they are lost for good, see 'lockstepctl recover --help'");
+    check("wsrep_cluster_status=non-Primary lockstep_transfer=IST:1 wsrep_local_state=1 "
+          "wsrep_local_state_comment=Joining",
+          "warning not-synced: a is Joining, not Synced");
+}
+
+static void test_figures(void **state)
+{
+    char *text = ls_health_text_without_figures(
+        "db-1 at 10.0.0.4: seqno 77 waits 1.5 s (60%) for connection 9, error 1040. KILL 9 or "
+        "ddl.dismiss=5 of 12.");
+
+    assert_string_equal(text, "db-1 at 10.0.0.4: seqno N waits N s (N%) for connection 9, error "
+                              "1040. KILL 9 or ddl.dismiss=5 of N.");
+    free(text);
+}
+
 static void test_every_code_has_a_name(void **state)
 {
     for (enum ls_problem_code code = 0; code < LS_PROBLEM_CODES; code++) {
@@ -169,6 +240,10 @@ int main(void)
         cmocka_unit_test(test_unlisted_member_hides_no_node),
         cmocka_unit_test(test_whole_cluster_raises_no_alarm),
         cmocka_unit_test(test_fence),
+        cmocka_unit_test(test_peers),
+        cmocka_unit_test(test_excerpt),
+        cmocka_unit_test(test_advice_without_quorum),
+        cmocka_unit_test(test_figures),
         cmocka_unit_test(test_every_code_has_a_name),
     };
 

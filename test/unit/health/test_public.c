@@ -60,12 +60,26 @@ static void a_wait_keeps_its_cause(void **state)
     check("lockstep_apply_wait", "shop.item", "(hidden)");
 }
 
+static void an_excerpt_is_hidden_as_its_variables_are(void **state)
+{
+    check("lockstep_peer_row_00",
+          "{\"uuid\":\"a-b\",\"lockstep_apply_wait\":\"seqno 7: "
+          "shop.item\",\"lockstep_new\":\"shop\","
+          "\"lockstep_long_ddl\":\"{\\\"table\\\":\\\"item\\\"}\",\"odd\":[\"shop\"]}",
+          "{\"uuid\":\"a-b\",\"lockstep_apply_wait\":\"seqno 7: "
+          "(hidden)\",\"lockstep_new\":\"(hidden)\","
+          "\"lockstep_long_ddl\":\"{\\\"table\\\":\\\"(hidden)\\\"}\",\"odd\":\"\"}");
+    check("lockstep_peer_row_00", "{\"lockstep_new\":\"sho", "(hidden)");
+    check("lockstep_peer_row_00", "[\"shop\"]", "(hidden)");
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(figures_and_nodes_stay),
         cmocka_unit_test(unknown_texts_are_hidden),
         cmocka_unit_test(counts_stay),
+        cmocka_unit_test(an_excerpt_is_hidden_as_its_variables_are),
         cmocka_unit_test(a_wait_keeps_its_cause),
     };
 

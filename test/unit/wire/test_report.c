@@ -19,7 +19,8 @@ static const struct ls_report sent = {.applied = 77,
 
 /* The bytes of the empty fields that follow each field. */
 enum {
-    AFTER_HOOKS = 5,
+    AFTER_ABILITIES = 2,
+    AFTER_HOOKS = AFTER_ABILITIES + 5,
     AFTER_CONNECTIONS = AFTER_HOOKS + 1,
     AFTER_DISKS = AFTER_CONNECTIONS + 4,
     AFTER_STATEMENT = AFTER_DISKS + 1,
@@ -205,13 +206,31 @@ static void test_abilities(void **state)
 {
     uint8_t frame[LS_REPORT_FRAME_MAX], *body = frame + LS_FRAME_HEADER_SIZE;
     struct ls_report r = {.patches = LS_PATCHING_DECLINED, .abilities = 0x80000018}, got;
-    size_t size = ls_report_encode(&r, frame) - LS_FRAME_HEADER_SIZE;
+    size_t size = encode_without(&r, frame, AFTER_ABILITIES);
 
     assert_true(ls_report_decode(body, size, &got));
     assert_true(got.patches == LS_PATCHING_DECLINED && got.abilities == r.abilities);
     assert_true(got.hooks == LS_HOOKS_UNKNOWN && !got.has_connections);
     assert_true(ls_report_decode(body, size - 1, &got));
     assert_true(got.patches == LS_PATCHING_UNKNOWN && got.abilities == 0);
+}
+
+static void test_excerpt(void **state)
+{
+    static char text[LS_REPORT_EXCERPT_SIZE];
+    uint8_t frame[LS_REPORT_FRAME_MAX], *body = frame + LS_FRAME_HEADER_SIZE;
+    struct ls_report r = {.abilities = 7, .excerpt = text, .excerpt_size = sizeof(text) - 1}, got;
+
+    memset(text, 'x', sizeof(text));
+    size_t size = encode_without(&r, frame, 0);
+    assert_true(ls_report_decode(body, size, &got));
+    assert_int_equal(got.excerpt_size, r.excerpt_size);
+    assert_memory_equal(got.excerpt, text, r.excerpt_size);
+    assert_true(ls_report_decode(body, size - 1, &got));
+    assert_true(got.excerpt_size == 0 && got.abilities == 7);
+    r.excerpt_size++;
+    assert_true(ls_report_decode(body, encode_without(&r, frame, 0), &got));
+    assert_int_equal(got.excerpt_size, 0);
 }
 
 int main(void)
@@ -222,7 +241,7 @@ int main(void)
         cmocka_unit_test(test_disks),       cmocka_unit_test(test_statement),
         cmocka_unit_test(test_invalid),     cmocka_unit_test(test_longest_version),
         cmocka_unit_test(test_connections), cmocka_unit_test(test_hooks),
-        cmocka_unit_test(test_abilities),
+        cmocka_unit_test(test_abilities),   cmocka_unit_test(test_excerpt),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

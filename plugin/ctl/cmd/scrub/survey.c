@@ -2,12 +2,10 @@
 #include "plugin/ctl/cmd/scrub/survey.h"
 
 #include "plugin/ctl/archive/health/health.h"
-#include "plugin/ctl/cluster/facts.h"
 #include "plugin/ctl/cluster/jobs.h"
 #include "plugin/ctl/cluster/login.h"
 #include "plugin/ctl/cluster/members.h"
 #include "plugin/ctl/cluster/scheduled_events.h"
-#include "plugin/problems/node.h"
 #include "plugin/problems/scrub.h"
 #include "plugin/records/job.h"
 
@@ -75,11 +73,7 @@ static void check_cluster(struct ls_problems *p, const struct ls_ctl_cluster *c)
     ls_scheduled_events_add_problems(p, c);
     ls_archive_add_problems(p, c->nodes[0], ARCHIVE_REUSE_US);
     LS_EACH_NODE (n, c) {
-        struct ls_facts f = ls_ctl_facts(n);
-
-        if (n->mysql != NULL) {
-            ls_problems_of_setup(p, &f);
-        } else {
+        if (n->mysql == NULL) {
             check_port(p, n, &members);
         }
     }

@@ -1,5 +1,5 @@
 /* Finds what `status` warns of and one node's variables do not show, so that the live page and the
- * metrics can have it too: events, the archive, and the other nodes' set-up and SQL ports. */
+ * metrics can have it too: events, the archive, and the other nodes' SQL ports. */
 #ifndef LS_CTL_CMD_SCRUB_SURVEY_H
 #define LS_CTL_CMD_SCRUB_SURVEY_H
 

@@ -7,8 +7,6 @@
 #include "plugin/ctl/cluster/jobs.h"
 #include "plugin/ctl/cluster/login.h"
 #include "plugin/ctl/cluster/scheduled_events.h"
-#include "plugin/problems/alter.h"
-#include "plugin/problems/discarded.h"
 #include "plugin/problems/jobs.h"
 #include "plugin/problems/members.h"
 #include "plugin/problems/missing.h"
@@ -84,12 +82,7 @@ static void check_cluster(struct ls_problems *p, const struct ls_ctl_cluster *c,
     ls_problems_of_missing(p, &best, missing);
     ls_problems_of_members(p, &f, rows);
     if (!ls_ctl_has_quorum(witness)) {
-        if (!ls_facts_is_fenced(&f) && !ls_ctl_has_left(witness) &&
-            !ls_members_cut_off_by_disk(&f, rows) && !ls_facts_is_on(&f, "lockstep_superseded")) {
-            ls_problems_add(p, LS_LEVEL_NOTE, LS_PROBLEM_RECOVER, NULL,
-                            "Start the missing nodes. If they are lost for good, see 'lockstepctl "
-                            "recover --help'");
-        }
+        ls_problems_of_lost_quorum(p, &f, rows);
         return;
     }
     ls_problems_of_expected(p, &best);
@@ -112,11 +105,7 @@ json_t *ls_ctl_problems(const struct ls_ctl_cluster *c, const struct ls_ctl_node
         struct ls_facts f = ls_ctl_facts(n);
 
         if (ls_ctl_has_status(n)) {
-            ls_problems_of_long_ddl(&p, &f);
-            ls_problems_of_discarded(&p, &f);
-            ls_problems_of_differences(&p, &f);
-            ls_problems_of_mismatches(&p, &f);
-            ls_problems_of_open_alter(&p, &f);
+            ls_problems_of_statements(&p, &f);
         }
     }
     for (size_t i = 0; i < c->count; i++) {
