@@ -66,6 +66,7 @@ late = {"lockstep_differences", "lockstep_member_inconsistent", "lockstep_scrub_
         "lockstep_replica_lag_seconds", "lockstep_certificate_days"} # on a replica; with TLS
 late |= {name for name in used if re.match("lockstep_(backup|archive)_", name)} # t_backup_setup.sh has them
 late.add("lockstep_restore_obstacle_seqno") # while a new backup is needed
+late.add("lockstep_problem_info") # while there is one
 assert used and served
 print(" ".join(sorted(used - served - late)))
 PY
