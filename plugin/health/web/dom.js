@@ -101,6 +101,6 @@ export function update(parent, ...children) {
 
 /**
  * Stands for a level wherever colour alone would.
- * @type {Record<Level, string>}
+ * @type {Record<Level | "note", string>}
  */
-export const SYMBOLS = { good: "✓", warning: "!", bad: "✕", unknown: "?" };
+export const SYMBOLS = { good: "✓", warning: "!", bad: "✕", unknown: "?", note: "i" };

@@ -4,11 +4,12 @@ import { clock, duration, sentence } from "./format.js";
 
 /** @param {View} view */
 export function nodeName(view) {
-    return (view.known && view.known.node) || "this node";
+    const self = view.listing && view.listing.members.find((member) => member.self);
+    return (view.known && view.known.node) || (self && self.name) || "this node";
 }
 
 /**
- * @param {Level} level
+ * @param {Finding["level"]} level
  * @param {{ title: string, detail?: string }} said
  * @returns {Finding}
  */
@@ -34,7 +35,7 @@ function noAnswer(view) {
 }
 
 /**
- * Never empty, and the worst first.
+ * Never empty. The first is the worst, or says that there are only notes.
  * @param {View} view
  * @returns {Finding[]}
  */
@@ -46,5 +47,7 @@ export function findings(view) {
     if (report.summary) {
         return [finding("good", report.summary)];
     }
-    return report.problems.map((problem) => finding(problem.level === "error" ? "bad" : "warning", problem));
+    const found = report.problems.map((problem) => finding(problem.level === "error" ? "bad" : problem.level, problem));
+    const healthy = found.every(({ level }) => level === "note");
+    return healthy ? [finding("good", { title: "The cluster is healthy" }), ...found] : found;
 }

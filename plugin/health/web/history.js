@@ -124,6 +124,9 @@ export class History {
         /** @type {Report | null} */
         this.known = null;
         this.knownTime = 0;
+        /** @type {Listing | null} */
+        this.listing = null;
+        this.lacksPast = false;
         /** @type {Point[]} */
         this.points = [];
     }
@@ -135,6 +138,7 @@ export class History {
      */
     addRecords(records, time) {
         const past = new History();
+        this.lacksPast = false;
         records.forEach(({ age_ms: age, report }) => past.add(report, time - age / 1000));
         if (past.known !== null && (this.known === null || past.known.node === this.known.node)) {
             // The first own point is a gap, since it has no report before it.
@@ -157,6 +161,10 @@ export class History {
         if (report !== null && report.answers) {
             this.known = report;
             this.knownTime = time;
+        }
+        const members = report && (report.answers ? report.member_rows : report.last_member_rows);
+        if (report !== null && (members || report.answers)) {
+            this.listing = members ? { members, port: report.health_port } : null;
         }
         this.report = report;
         this.reportTime = time;
@@ -184,8 +192,8 @@ export class History {
      */
     view(now) {
         const report = Math.abs(now - this.reportTime) <= CURRENT_FOR ? this.report : null;
-        const { known, knownTime, points } = this;
-        return { contact: contactOf(report), report, known, knownTime, now, points };
+        const { known, knownTime, listing, lacksPast, points } = this;
+        return { contact: contactOf(report), report, known, knownTime, listing, lacksPast, now, points };
     }
 }
 

@@ -9,6 +9,8 @@ import { credentials } from "./token.js";
 
 const INTERVAL_MS = 1000;
 const TIMEOUT_MS = 3000;
+/** The node closes a connection before that. */
+const PAST_TIMEOUT_MS = 15000;
 
 const reports = new History();
 const showCharts = createCharts();
@@ -26,11 +28,12 @@ function draw() {
 
 /**
  * @param {string} route
+ * @param {number} timeoutMs
  * @returns {Promise<any>} its JSON; null: no valid answer
  */
-async function fetchJson(route) {
+async function fetchJson(route, timeoutMs) {
     const abort = new AbortController();
-    const timer = setTimeout(() => abort.abort(), TIMEOUT_MS);
+    const timer = setTimeout(() => abort.abort(), timeoutMs);
     try {
         const answer = await fetch(route, { cache: "no-store", headers: credentials(), signal: abort.signal });
         return await answer.json();
@@ -46,16 +49,21 @@ async function fetchJson(route) {
  * @returns {Promise<Report | null>} null: no valid answer
  */
 async function request() {
-    const body = await fetchJson("health");
+    const body = await fetchJson("health", TIMEOUT_MS);
     return body !== null && typeof body.answers === "boolean" && Array.isArray(body.problems) ? body : null;
 }
 
 async function loadPast() {
-    const records = await fetchJson("history");
+    const late = setTimeout(() => { reports.lacksPast = true; }, TIMEOUT_MS);
+    const records = await fetchJson("history", PAST_TIMEOUT_MS);
+    clearTimeout(late);
     if (Array.isArray(records)) {
         reports.addRecords(records, Date.now() / 1000);
-        draw();
+    } else {
+        reports.lacksPast = true;
+        setTimeout(loadPast, TIMEOUT_MS);
     }
+    draw();
 }
 
 async function poll() {

@@ -2,6 +2,7 @@
 import { SYMBOLS, byId, html, svg, update } from "./dom.js";
 import { nodeName } from "./findings.js";
 import { UNKNOWN, bytes, count, duration, milliseconds, moment } from "./format.js";
+import { links } from "./links.js";
 import { fragment } from "./token.js";
 
 /**
@@ -9,6 +10,7 @@ import { fragment } from "./token.js";
  * @property {MemberRow} member
  * @property {Level} level
  * @property {string} state
+ * @property {Link | null=} page
  * @property {boolean} current its role and figures are
  * @property {"up" | "down" | "none"} link its connection to the cluster, as this page's node sees it
  */
@@ -19,6 +21,26 @@ const NAME_LENGTH = 16;
 /** By the reason of a missing node. */
 const ABSENCES = new Map([["failed", "Crashed or unreachable"], ["stopped", "Left cleanly"], ["evicted", "Evicted"],
     ["outage", "Not returned"], ["inconsistent", "Left as inconsistent"]]);
+
+/** What the problems with these codes make of a member's state. The first that a member has counts. */
+const STATES = [["no-provider", "Not replicating"], ["stuck", "Stalled"], ["stalled", "Stalled"],
+    ["commits-stalled", "Stalled"], ["slow", "Catching up"], ["refuses-connections", "Refuses connections"]];
+
+/**
+ * The state by the member's problems, which its row may lack: the cluster takes a slow node for a donor.
+ * @param {MemberRow} member
+ * @param {View} view
+ * @returns {{ level: Level, state: string }}
+ */
+function judge(member, { report }) {
+    const own = (report ? report.problems : []).filter(({ node, level }) => node === member.name && level !== "note");
+    const named = STATES.find(([code]) => own.some((problem) => problem.code === code));
+    const state = member.stalled ? "Stalled" : named ? named[1] : member.state;
+    if (member.stalled || state === "Error" || own.some(({ level }) => level === "error")) {
+        return { level: "bad", state };
+    }
+    return { level: own.length > 0 || state !== "Synced" ? "warning" : "good", state };
+}
 
 /**
  * @param {MemberRow} member
@@ -41,18 +63,15 @@ function describe(member, view) {
         return { member, level, state: `Unreachable${silence}`, current: false, link: "down" };
     }
     if (member.stale && member.self && view.report !== null && view.report.state) {
-        return { member, level: "warning", state: view.report.state, current: false, link: "up" };
+        const { level, state } = judge({ ...member, state: view.report.state }, view);
+        return { member, level: level === "good" ? "warning" : level, state, current: false, link: "up" };
     }
     if (member.stale || view.contact !== "live") {
         return { member, level: "unknown", state: "Unknown", current: false, link: "up" };
     }
-    if (member.stalled) {
-        return { member, level: "bad", state: "stalled", current: true, link: "up" };
-    }
     const drained = member.drained || (member.self && view.report !== null && view.report.disabled);
-    const well = member.state === "Synced" && !drained;
-    const level = member.state === "Error" ? "bad" : well ? "good" : "warning";
-    return { member, level, state: member.state + (drained ? ", drained" : ""), current: true, link: "up" };
+    const { level, state } = judge(member, view);
+    return { member, level, state: state + (drained ? ", drained" : ""), current: true, link: "up" };
 }
 
 /**
@@ -76,7 +95,7 @@ function describeMissing({ name, reason, arbitrator, replica, site, disks = [] }
  * @returns {Shown[]}
  */
 function describeAll(view) {
-    const rows = (view.known && view.known.member_rows) || [];
+    const rows = view.listing ? view.listing.members : [];
     const missing = (view.known && view.known.missing) || [];
     return [...rows.map((member) => describe({ ...member, role: roleOf(member, view) }, view)),
         ...missing.map((m) => describeMissing(m, view))]
@@ -130,7 +149,7 @@ function places(n) {
 function drawNode({ member, level, state, current }, [x, y], radius, labelAbove) {
     const role = (current && member.role) || "";
     const briefState = state.replace(/( for | or |\/).*/, "").replace(/.*, /, "").toLowerCase();
-    const caption = [level === "good" ? role : briefState, member.self ? "this node" : ""];
+    const caption = [state === "Synced" ? role : briefState, member.self ? "this node" : ""];
     const labelY = labelAbove ? -radius - 25 : radius + 21;
     return svg("g", { class: `node ${level} ${role}`, transform: `translate(${x.toFixed(1)} ${y.toFixed(1)})` },
         svg("title", {}, `${member.name}: ${state}`),
@@ -153,25 +172,18 @@ function picture(all, view) {
     const radius = all.length <= 4 ? 21 : all.length <= 6 ? 16 : 11;
     // A node knows only its own connections. Lines from it alone would make the other nodes look disconnected.
     const [x, y] = [0, 1].map((axis) => (at.reduce((sum, place) => sum + place[axis], 0) / at.length).toFixed(1));
-    const links = all.map(({ link }, i) => (link === "none" ? null :
+    const lines = all.map(({ link }, i) => (link === "none" ? null :
         svg("line", { class: `link ${link}`, x1: x, y1: y, x2: at[i][0], y2: at[i][1] })));
-    const hub = links.some(Boolean) ? svg("circle", { class: "hub", cx: x, cy: y, r: 5 }) : null;
+    const hub = lines.some(Boolean) ? svg("circle", { class: "hub", cx: x, cy: y, r: 5 }) : null;
     const label = `The cluster as ${nodeName(view)} sees it. The table has the same facts.`;
     return svg("svg", { viewBox: `0 0 ${WIDTH} ${HEIGHT}`, role: "img", "aria-label": label },
-        ...links, hub, ...all.map((shown, i) => drawNode(shown, at[i], radius, at[i][1] < 95)));
+        ...lines, hub, ...all.map((shown, i) => drawNode(shown, at[i], radius, at[i][1] < 95)));
 }
 
-/**
- * The member's name, as a link to its own page if it announces a health port.
- * @param {MemberRow} member
- */
-function nameOrLink(member) {
-    const host = /^([\w.-]+|\[[\da-f:.]+\]):\d+$/i.exec(member.sql_address || "");
-    if (member.self || host === null || !member.health_port) {
-        return html("bdi", {}, member.name);
-    }
-    const href = `http://${host[1]}:${Number(member.health_port)}/ui${fragment()}`;
-    return html("a", { href }, html("bdi", {}, member.name));
+/** @param {Shown} shown */
+function nameOrLink({ member, page }) {
+    const name = html("bdi", {}, member.name);
+    return page ? html("a", { href: page.url + fragment() }, name) : name;
 }
 
 /**
@@ -197,7 +209,7 @@ function row(shown, view, hasSites) {
     const { member, level, state, current } = shown;
     const free = current && member.disks ? bytes(Math.min(...member.disks.map((disk) => disk.free_bytes))) : UNKNOWN;
     return html("tr", {},
-        html("th", { scope: "row" }, nameOrLink(member), member.self ? html("small", {}, " this node") : null),
+        html("th", { scope: "row" }, nameOrLink(shown), member.self ? html("small", {}, " this node") : null),
         html("td", {}, html("span", { class: `state ${level}` }, state)),
         html("td", {}, ((current || member.role === "replica") && member.role) || UNKNOWN),
         hasSites ? html("td", {}, member.site || "default") : null,
@@ -246,12 +258,29 @@ function lastMove({ contact, report }) {
     return `${report.writer_name} is the writer: ${report.writer_reason}${time}.`;
 }
 
+/**
+ * @param {Shown[]} all
+ * @param {View} view
+ */
+function withPages(all, { listing }) {
+    const pages = links(all.map(({ member }) => member), location.hostname, listing ? listing.port : undefined);
+    return all.map((shown, i) => ({ ...shown, page: pages[i] }));
+}
+
+/** @param {Shown[]} all */
+function tunnels(all) {
+    const commands = all.flatMap(({ page }) => (page && page.tunnel ? [html("code", {}, page.tunnel)] : []));
+    return commands.length === 0 ? [] :
+        [html("p", {}, "This page has come through a tunnel, and its links need one to each node:"), ...commands];
+}
+
 /** @param {View} view */
 export function showMembers(view) {
     update(byId("writer"), lastMove(view));
-    const all = describeAll(view);
+    const all = withPages(describeAll(view), view);
     update(byId("members-note"), note(all, view));
-    if (view.known && view.known.member_rows) {
+    update(byId("tunnels"), ...tunnels(all));
+    if (view.listing !== null) {
         update(byId("members"), picture(all, view), table(all, view));
     } else if (view.contact === "live") {
         update(byId("members"), html("p", { class: "empty" },

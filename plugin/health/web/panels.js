@@ -33,6 +33,7 @@ export function showHeader(view) {
     update(byId("updated"), html("span", { class: `state ${fresh ? "good" : "bad"}` },
         fresh ? `Updated ${clock(view.knownTime)}` : last));
     update(byId("token"), WHY_HIDDEN[(view.known && view.known.token) || ""] || null);
+    update(byId("charts-note"), view.lacksPast ? "earlier figures have not arrived; asking again" : null);
     document.body.dataset.contact = view.contact;
 }
 
@@ -172,7 +173,8 @@ export function showConflicts(view) {
     if (report === null || !report.conflicts) {
         update(byId("conflicts"), empty("Not known."));
     } else if (Object.keys(report.conflicts).length === 0) {
-        update(byId("conflicts"), empty("No conflicts."));
+        update(byId("conflicts"), empty(`No transaction has lost a conflict on ${nodeName(view)}. ` +
+            "Each node counts those of its own clients, and 'lockstepctl conflicts' lists all."));
     } else {
         update(byId("conflicts"), conflictTable(report.conflicts, recent(view, 60)));
     }

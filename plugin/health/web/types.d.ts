@@ -45,6 +45,7 @@ interface MissingRow {
 interface Problem {
     code: string;
     level: "error" | "warning" | "note";
+    node?: string;
     title: string;
     detail?: string;
 }
@@ -127,6 +128,8 @@ interface Report {
     writer_since?: number;
     members_stale?: boolean;
     member_rows?: MemberRow[];
+    last_member_rows?: MemberRow[];
+    health_port?: number;
     last_committed?: number;
     ordered_seqno?: number;
     receive_queue?: number;
@@ -164,6 +167,18 @@ interface Point {
     conflicts: Map<string, number>;
 }
 
+interface Listing {
+    members: MemberRow[];
+    /** Of this page's endpoint, on its node. */
+    port?: number;
+}
+
+interface Link {
+    url: string;
+    /** The command that opens the tunnel through which it leads; null: it is direct. */
+    tunnel: string | null;
+}
+
 /** All that the page is drawn from. */
 interface View {
     contact: Contact;
@@ -172,12 +187,16 @@ interface View {
     /** The latest report in which the server answered, and its time. */
     known: Report | null;
     knownTime: number;
+    /** The latest list of members, which a daemon keeps while its server is down; null: there has been none. */
+    listing: Listing | null;
+    /** The node's records of the time before have yet to come, although they were asked for. */
+    lacksPast: boolean;
     now: number;
     points: Point[];
 }
 
 interface Finding {
-    level: Level;
+    level: Level | "note";
     title: string;
     details: string[];
 }

@@ -182,7 +182,7 @@ kill "$writer" 2>/dev/null
 say "  the daemon's page"
 must browser_open "$(health_url 2 "/ui#token=$HEALTH_TOKEN")"
 expect "all is well" all_well
-expect "it links to a member's own page" browser_true 'document.querySelector("#members a").href === arguments[0]' "$(health_url 1 "/ui#token=$HEALTH_TOKEN")"
+expect "it links to a member's own page" browser_true '[...document.querySelectorAll("#members a")].some((a) => a.href === arguments[0])' "$(health_url 1 "/ui#token=$HEALTH_TOKEN")"
 must arbitrator_launch 4
 expect "an arbitrator has its role" shows '#members tbody' 'Synced arbitrator'
 picture arbitrator
@@ -195,8 +195,8 @@ expect "a dead server is reported" shows '#headline' '^The server on node2 does 
 expect "no figure is shown as current" no_figures
 picture server-down
 must browser_open "$(health_url 2 /ui)"
-expect "the page loads while the server is down" shows '#headline' '^The server on this node does not answer$'
+expect "the page loads while the server is down" shows '#headline' '^The server on node2 does not answer$'
 must health_stop 2
-expect "a dead daemon is reported" shows '#headline' '^No answer from this node$'
+expect "a dead daemon is reported" shows '#headline' '^No answer from node2$'
 script_errors() { ! browser_errors | grep -v '/health - Failed to load resource'; }
 expect "no script has failed, and nothing broke the policy" script_errors

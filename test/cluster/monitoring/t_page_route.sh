@@ -35,6 +35,7 @@ has_fields() {
     fields=$(sed -En '/^interface Report/,/^}/s/^ *([a-z_]+)\??:.*/\1/p' types.d.ts)
     for field in $fields; do
         [[ $field != summary || $report != *'"code":'* ]] || continue # it takes the place of problems
+        [ "$field" != last_member_rows ] || continue                 # only while the server is down
         [[ $report = *"\"$field\":"* ]] || { say "    /health has no field $field" && return 1; }
     done
     [ -n "$fields" ]

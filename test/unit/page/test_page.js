@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import test from "node:test";
 import { findings } from "../../../plugin/health/web/findings.js";
 import { History } from "../../../plugin/health/web/history.js";
+import { links } from "../../../plugin/health/web/links.js";
 
 function member(name, more = {}) {
     return { name, uuid: name, role: "voter", state: "Synced", reachable: true, stale: false, weight: 1, ...more };
@@ -81,7 +82,8 @@ test("a node without quorum is cut off, and a paused donor is not", () => {
 test("the summary is the node's, in its order", () => {
     assert.deepEqual(titles(report({ summary: { title: "All is well", detail: "" } })), ["good: All is well"]);
     const problems = ["error", "warning", "note"].map((level) => ({ level, code: "new", title: level }));
-    assert.deepEqual(titles(report({ problems })), ["bad: error", "warning: warning", "warning: note"]);
+    assert.deepEqual(titles(report({ problems })), ["bad: error", "warning: warning", "note: note"]);
+    assert.deepEqual(titles(report({ problems: problems.slice(2) })), ["good: The cluster is healthy", "note: note"]);
 });
 
 test("an old summary is not shown", () => {
@@ -89,4 +91,22 @@ test("an old summary is not shown", () => {
     assert.deepEqual(titles(well, null), ["bad: No answer from a"]);
     assert.deepEqual(titles(well, { answers: false, reasons: [], problems: [] }),
         ["bad: The server on a does not answer"]);
+});
+
+test("a daemon names the members while its server is down", () => {
+    const down = { answers: false, reasons: [], problems: [], last_member_rows: [SELF, member("b")] };
+    assert.deepEqual(titles(down), ["bad: The server on a does not answer"]);
+    assert.equal(viewAfter([down, null]).listing.members.length, 2);
+});
+
+test("links lead to the nodes, or through tunnels if the page has come through one", () => {
+    const at = (address, more) => member("n", { sql_address: address, health_port: 9300, ...more });
+    const all = [at("10.0.0.1:3306", { self: true }), at("[fd00::2]:3306"), at("127.0.0.1:3307"),
+        at("db4:3306", { health_port: undefined }), at("-oProxyCommand:1"), at("a b:1"), at(undefined)];
+    const urls = (...given) => links(...given).flatMap((link) => (link ? [link.url] : []));
+    assert.deepEqual(urls(all, "db1", 9200),
+        ["http://[fd00::2]:9300/ui", "http://127.0.0.1:9300/ui", "http://db4:9200/ui"]);
+    assert.deepEqual(urls(all, "localhost", 9200),
+        ["http://localhost:9212/ui", "http://127.0.0.1:9300/ui", "http://localhost:9214/ui"]);
+    assert.equal(links(all, "127.0.0.1", 9200)[1].tunnel, "ssh -fN -L 9212:localhost:9300 fd00::2");
 });
