@@ -124,8 +124,10 @@ say "  the writer refuses its clients"
 must eventually ctl_exits 0 1 switchover node1
 must session_open admin 1
 must session admin "SET GLOBAL max_connections = 10"
-for i in $(seq 10); do as_plain "DO SLEEP(600)" >/dev/null 2>&1 9>&- & done
-refused() { ! as_plain "DO 1" 2>/dev/null; }
+refused() {
+    as_plain "DO SLEEP(600)" >/dev/null 2>&1 9>&- &
+    ! as_plain "DO 1" 2>/dev/null
+}
 must wait_until 20 refused
 expect "an alert fires, with the advice" soon alerts_say 'critical Cluster [^:]*: node1 refuses new connections \| .*raise max_connections'
 must session admin "SET GLOBAL max_connections = 100"
