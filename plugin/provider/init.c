@@ -306,7 +306,7 @@ wsrep_status_t ls_init_provider(wsrep_t *self, const struct wsrep_init_args *arg
     ls_rotation_open(p);
     ls_provider_options_set_hook(p->options, ls_set_option_hook, p);
     ls_status_socket_start();
-    ls_excerpts_start();
+    ls_excerpts_start(lockstep_variables_v1, ls_export_each_variable);
     return WSREP_OK;
 }
 

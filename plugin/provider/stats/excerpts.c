@@ -6,7 +6,6 @@
 #include "plugin/problems/peers.h"
 #include "plugin/provider/mariadb/server/abi/server.h"
 #include "plugin/provider/mariadb/server/durability/recover.h"
-#include "plugin/provider/stats/export.h"
 
 #include "wsrep/base/logger.h"
 #include "wsrep/os/clock.h"
@@ -29,6 +28,7 @@ struct excerpt {
 /* The server loads one provider at a time. */
 static ls_mutex lock = LS_MUTEX_STATIC; /* nothing is locked under it */
 static struct {
+    ls_excerpts_source *read_wsrep, *read_own;
     ls_thread thread;
     bool started, stopping;
     ls_cond wake;
@@ -77,10 +77,10 @@ static json_t *make_excerpt(uint64_t *kinds)
     json_auto_t *v = json_object();
 
     *kinds = 0;
-    if (ls_recover_server_is_starting() || lockstep_variables_v1(put_wsrep, v) != 0) {
+    if (ls_recover_server_is_starting() || known.read_wsrep(put_wsrep, v) != 0 ||
+        known.read_own(put_own, v) != 0) {
         return NULL;
     }
-    ls_export_each_variable(put_own, v);
     put_server(v);
     const long state = strtol(ls_problems_field(v, "wsrep_local_state"), NULL, 10);
     return state >= LS_STATE_DONOR && state <= LS_STATE_SYNCED
@@ -111,9 +111,11 @@ static void *run(void *unused)
     return NULL;
 }
 
-void ls_excerpts_start(void)
+void ls_excerpts_start(ls_excerpts_source *wsrep, ls_excerpts_source *own)
 {
     memset(&known, 0, sizeof(known));
+    known.read_wsrep = wsrep;
+    known.read_own = own;
     ls_cond_init(&known.wake);
     known.started = ls_thread_start(&known.thread, "ls-excerpt", run, NULL);
     if (!known.started) {

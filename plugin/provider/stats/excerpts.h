@@ -5,8 +5,12 @@
 
 #include "plugin/provider/stats/members.h"
 
-/* Starts and stops the thread that makes this node's excerpt from the exported status. */
-void ls_excerpts_start(void);
+/* Calls fn for each variable of one prefix, which its names lack. 0, or -1: there are none. */
+typedef int ls_excerpts_source(void (*fn)(void *ctx, const char *name, const char *value),
+                               void *ctx);
+
+/* Starts and stops the thread that makes this node's excerpt of wsrep_% and lockstep_%. */
+void ls_excerpts_start(ls_excerpts_source *wsrep, ls_excerpts_source *own);
 void ls_excerpts_stop(void);
 
 void ls_excerpts_add_rows(const struct ls_members *all, struct ls_status_rows *rows);

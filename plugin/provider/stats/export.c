@@ -103,9 +103,10 @@ static void each_in(struct ls_variable_range part, ls_variable_fn *fn, void *ctx
     free(all);
 }
 
-void ls_export_each_variable(void (*fn)(void *ctx, const char *name, const char *value), void *ctx)
+int ls_export_each_variable(void (*fn)(void *ctx, const char *name, const char *value), void *ctx)
 {
     each_in((struct ls_variable_range){0, SIZE_MAX}, fn, ctx);
+    return 0;
 }
 
 static int export_part(struct ls_variable_range part, struct lockstep_status *out)

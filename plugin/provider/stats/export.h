@@ -71,8 +71,8 @@ typedef int (*lockstep_proxies_fn)(const char *addresses);
 struct ls_provider;
 void ls_export_open(struct ls_provider *p);
 void ls_export_close(struct ls_provider *p);
-/* Calls fn for the whole table of variables.h, if a provider is in use. */
-void ls_export_each_variable(void (*fn)(void *ctx, const char *name, const char *value), void *ctx);
+/* Calls fn for the whole table of variables.h, if a provider is in use. Returns 0. */
+int ls_export_each_variable(void (*fn)(void *ctx, const char *name, const char *value), void *ctx);
 
 #pragma GCC visibility push(default)
 int lockstep_status_v1(struct lockstep_status *out);
