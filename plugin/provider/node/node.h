@@ -32,6 +32,7 @@
  *   ls-compare     compares definitions after DDL (ddl/compare.h)
  *   ls-discarded   saves the commits that a vote has discarded (apply/discarded.h)
  *   ls-jobs        saves the status of jobs (stats/jobs.h)
+ *   ls-excerpt     finds the variables that show this node's problems (stats/excerpts.h)
  *   ls-status      serves the status socket, if the server has a socket file (stats/socket.h)
  *
  * From their first use on:
