@@ -5,7 +5,7 @@
 #define REPEATABLE_TRAITS                                                                          \
     (LS_TRAIT_INNODB | LS_TRAIT_PRIMARY_KEY | LS_TRAIT_HASH_KEY | LS_TRAIT_INEXACT_KEY |           \
      LS_TRAIT_PERIOD | LS_TRAIT_VERSIONED | LS_TRAIT_BY_TRANSACTION | LS_TRAIT_SEQUENCE |          \
-     LS_TRAIT_VIRTUAL_INDEX | LS_TRAIT_SPATIAL | LS_TRAIT_STORED_COLUMN)
+     LS_TRAIT_VIRTUAL_INDEX | LS_TRAIT_SPATIAL | LS_TRAITS_OF_FORMULAS)
 
 static bool are_listed(uint32_t traits)
 {

@@ -5,7 +5,7 @@
 
 #define PLAIN_TRAITS                                                                               \
     (LS_TRAIT_INNODB | LS_TRAIT_PRIMARY_KEY | LS_TRAIT_FULLTEXT | LS_TRAIT_VIRTUAL_INDEX |         \
-     LS_TRAIT_SPATIAL | LS_TRAIT_STORED_COLUMN)
+     LS_TRAIT_SPATIAL | LS_TRAITS_OF_FORMULAS)
 #define LATIN1_GERMAN2_CI 31 /* its letters can have more weights than a key has space for */
 
 /* FLOAT and DOUBLE are missing because of negative zero. */

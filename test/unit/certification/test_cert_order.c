@@ -110,7 +110,7 @@ static void test_only_listed_traits_are_plain(void **state)
 
         assert_int_equal(ls_table_is_plain(&table),
                          (trait & (KEYED | LS_TRAIT_FULLTEXT | LS_TRAIT_VIRTUAL_INDEX |
-                                   LS_TRAIT_SPATIAL | LS_TRAIT_STORED_COLUMN)) != 0);
+                                   LS_TRAIT_SPATIAL | LS_TRAITS_OF_FORMULAS)) != 0);
     }
     assert_false(ls_table_is_plain(&(struct ls_table_traits){0}));
     assert_false(ls_table_is_plain(&(struct ls_table_traits){.has = KEYED}));

@@ -199,9 +199,28 @@ static bool reads_zone(const struct columns *columns, const char *text, size_t l
     return false;
 }
 
-static bool has_zoned_column(const struct columns *columns)
+/* A function that is not known to be pure may read any setting. */
+static uint32_t settings_read_by(const char *text, size_t len)
+{
+    uint32_t traits = 0;
+
+    for (struct ls_lexer s = ls_lexer_begin(&(struct ls_sql_text){text, len, 0}); s.size > 0;
+         ls_lexer_next(&s)) {
+        if (ls_lexer_is_mark(&s, '/')) {
+            traits |= LS_TRAIT_DIVIDING_COLUMN;
+        } else if (ls_lexer_is(&s, "REGEXP|RLIKE") ||
+                   (ls_sql_call_at(&s).traits & ~(unsigned)LS_FN_ZONE) != 0) {
+            traits |= LS_TRAIT_SETTING_COLUMN;
+        }
+    }
+    return traits;
+}
+
+/* Returns what the generated columns may read of a session. */
+static uint32_t traits_of_formulas(const struct columns *columns)
 {
     struct ls_reader r = columns->formulas;
+    uint32_t traits = 0;
 
     while (!r.failed && ls_reader_left(&r) > 0) {
         const unsigned kind = ls_get_u8(&r);
@@ -209,12 +228,13 @@ static bool has_zoned_column(const struct columns *columns)
         (void)ls_get_view(&r, ls_get_u8(&r)); /* its name */
         const char *text = (const char *)ls_get_view(&r, len);
 
-        if (!r.failed && kind <= LS_VCOL_GENERATED_STORED && column < columns->count &&
-            (is_timestamp(columns, column) || reads_zone(columns, text, len))) {
-            return true;
+        if (!r.failed && kind <= LS_VCOL_GENERATED_STORED && column < columns->count) {
+            const bool is_zoned = is_timestamp(columns, column) || reads_zone(columns, text, len);
+
+            traits |= settings_read_by(text, len) | (is_zoned ? LS_TRAIT_ZONED_COLUMN : 0);
         }
     }
-    return false;
+    return traits;
 }
 
 static size_t size_at(const void *bytes, size_t size, size_t offset)
@@ -541,7 +561,7 @@ bool ls_frm_parse(const void *bytes, size_t size, unsigned index_number, struct 
     out->traits = columns.traits | (ls_frm_is_of_other_engine(bytes, size) ? 0 : LS_TRAIT_INNODB);
     out->traits |= (header[CHOICES_AT] & SEQUENCE_BITS) == SEQUENCE_YES ? LS_TRAIT_SEQUENCE : 0;
     out->traits |= has_stored_column(&columns) ? LS_TRAIT_STORED_COLUMN : 0;
-    out->traits |= has_zoned_column(&columns) ? LS_TRAIT_ZONED_COLUMN : 0;
+    out->traits |= traits_of_formulas(&columns);
     for (unsigned i = 0; i < out->index_count; i++) {
         struct ls_index *index = i == index_number ? &out->index : &other;
         if (!read_index(&r, &columns, index, &out->traits)) {
