@@ -510,6 +510,9 @@ static wsrep_status_t enter_local(struct ls_provider *p, struct ls_trx *trx)
     case LS_TRX_FAILED:
         ls_trx_move(trx, LS_TRX_LEAVING);
         break;
+    case LS_TRX_COMMITTING: /* a replay has failed in or after a commit, and the server */
+    case LS_TRX_COMMITTED:  /* orders an empty transaction in its place */
+        break;
     default: /* only what has passed certification commits, and after all earlier seqnos */
         LS_ASSERT(!trx->rejected && ls_monitor_position(&p->commit_order) >= trx->seqno - 1);
         ls_trx_move(trx, LS_TRX_COMMITTING);
@@ -546,6 +549,9 @@ static wsrep_status_t leave_local(struct ls_provider *p, struct ls_trx *trx,
 {
     bool failed = error != NULL && error->len > 0 && trx->state == LS_TRX_COMMITTING;
 
+    if (trx->state == LS_TRX_COMMITTED && error != NULL && error->len > 0) {
+        return WSREP_NODE_FAIL; /* a replay has committed only a part */
+    }
     if (trx->state != LS_TRX_COMMITTING && trx->state != LS_TRX_LEAVING) {
         /* With log_bin the server makes this call for everything that it writes: also for a
          * sequence's changes in the transaction, and for a rollback to a savepoint beside a
