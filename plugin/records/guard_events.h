@@ -19,13 +19,17 @@ struct lockstep_guard {
     /* An ALTER TABLE begins its work. */
     void (*alters)(void);
     /* The connection raises an error. */
-    void (*fails)(void);
+    void (*fails)(unsigned code, const char *message);
+    /* A query begins, which may have several statements; or a statement of a stored program. */
+    void (*begins)(const char *text, size_t len);
     /* A statement has ended, also one of a stored program. */
-    void (*has_executed)(unsigned long long query_id, const char *text, size_t len);
+    void (*has_executed)(unsigned long long query_id, const char *text, size_t len,
+                         bool has_failed);
     /* The plugin passes no more events. */
     void (*ends)(void);
-    /* A connection has ended. Only this one may be called on another thread. */
-    void (*has_disconnected)(unsigned long connection_id);
+    /* A connection has ended, or its session was reset. Only this one may be called on another
+     * thread. */
+    void (*has_ended_session)(unsigned long connection_id);
 };
 
 /* Returns the functions for a plugin that is starting, or NULL if this node needs no events. */

@@ -5,6 +5,7 @@
 
 #include <my_global.h>
 #include <mysql/plugin_audit.h>
+#include <string.h>
 
 #define EVENTS                                                                                     \
     (MYSQL_AUDIT_TABLE_CLASSMASK | MYSQL_AUDIT_GENERAL_CLASSMASK | MYSQL_AUDIT_CONNECTION_CLASSMASK)
@@ -29,18 +30,27 @@ static void pass_table(const struct mysql_event_table *e)
 
 static void pass_general(const struct mysql_event_general *e)
 {
-    if (e->event_subclass == MYSQL_AUDIT_GENERAL_ERROR) {
-        provider->fails();
+    const char *text = e->general_query != NULL ? e->general_query : "";
+    const size_t len = e->general_query != NULL ? e->general_query_length : 0;
+    const char *command = e->general_command != NULL ? e->general_command : ""; /* or the message */
+
+    if (e->event_subclass == MYSQL_AUDIT_GENERAL_LOG) {
+        provider->begins(text, len);
+    } else if (e->event_subclass == MYSQL_AUDIT_GENERAL_ERROR) {
+        provider->fails((unsigned)e->general_error_code, command);
     } else if (e->event_subclass == MYSQL_AUDIT_GENERAL_STATUS) {
-        provider->has_executed(e->query_id, e->general_query != NULL ? e->general_query : "",
-                               e->general_query != NULL ? e->general_query_length : 0);
+        provider->has_executed(e->query_id, text, len, e->general_error_code != 0);
+        if (e->general_error_code == 0 &&
+            (strcmp(command, "Reset connection") == 0 || strcmp(command, "Change user") == 0)) {
+            provider->has_ended_session(e->general_thread_id);
+        }
     }
 }
 
 static void pass_connection(const struct mysql_event_connection *e)
 {
     if (e->event_subclass == MYSQL_AUDIT_CONNECTION_DISCONNECT) {
-        provider->has_disconnected(e->thread_id);
+        provider->has_ended_session(e->thread_id);
     }
 }
 

@@ -1,18 +1,22 @@
 /* See guard.h. */
 #include "plugin/provider/client/guard.h"
 
+#include "plugin/provider/client/changed_settings.h"
 #include "plugin/provider/client/context.h"
 #include "plugin/provider/client/held_tables.h"
+#include "plugin/provider/client/row_keys.h"
 #include "plugin/provider/ddl/origin/late_conversion.h"
 #include "plugin/provider/ddl/origin/replace.h"
 #include "plugin/provider/ddl/origin/table_fence.h"
 #include "plugin/provider/ddl/table_facts.h"
 #include "plugin/provider/mariadb/server/abi/server.h"
+#include "plugin/provider/mariadb/server/applier/apply_failure.h"
 #include "plugin/provider/mariadb/server/checks/lock_faults.h"
 #include "plugin/provider/mariadb/server/schema/frm_file.h"
 #include "plugin/provider/mariadb/server/schema/table_traits.h"
 #include "plugin/provider/mariadb/server/session/client_text.h"
 #include "plugin/provider/mariadb/server/session/guarded_session.h"
+#include "plugin/provider/mariadb/server/session/outsiders.h"
 #include "plugin/provider/mariadb/server/session/session.h"
 #include "plugin/provider/mariadb/server/sql/guard_plugin.h"
 #include "plugin/provider/node/node.h"
@@ -23,6 +27,7 @@
 #include "plugin/sql/command.h"
 #include "plugin/sql/engines.h"
 #include "plugin/sql/local_writes.h"
+#include "plugin/sql/misread.h"
 
 #include "wsrep/base/text.h"
 
@@ -41,6 +46,9 @@ static const char with_fulltext[] =
 static const char with_constraint[] =
     CANNOT "CREATE TABLE ... SELECT with a named foreign key, whose name another node may take "
            "meanwhile. " IN_TWO_STEPS;
+static const char with_settings[] =
+    CANNOT "a CREATE TABLE ... SELECT after a SET of a variable such as innodb_strict_mode or "
+           "innodb_compression_default. " IN_TWO_STEPS;
 static const char writes_others[] =
     CANNOT "a CREATE TABLE ... SELECT that locks another table for writing. " IN_TWO_STEPS;
 static const char fenced[] = "Refused, and no node has changed. lockstepctl alter is copying the "
@@ -54,6 +62,8 @@ static _Thread_local struct writing {
     unsigned long long query_id; /* 0: none */
     bool has_savepoint;          /* one of its triggers or functions has set it */
 } writing;
+/* The query id of this thread's last SAVEPOINT under LOCK TABLES, where no lock is reported. */
+static _Thread_local unsigned long long locked_savepoint;
 
 struct statement {
     char *memory; /* for free() */
@@ -181,9 +191,19 @@ static void check_definition(void)
             ls_guarded_session_stop(with_fulltext);
         } else if (ls_command_may_name_foreign_key(&s.head)) {
             ls_guarded_session_stop(with_constraint);
+        } else if (ls_changed_settings_shape_table()) {
+            ls_guarded_session_stop(with_settings);
         }
     }
     free(s.memory);
+}
+
+static void expect_replacement(struct ls_provider *p, const struct ls_sql_text *text)
+{
+    if (ls_guarded_session_follows_replacements() &&
+        ls_statement_replaces_table(text->at, text->len) && ls_sql_creates_from_query(text)) {
+        ls_client_replace_expect(p, true);
+    }
 }
 
 /* The tables of the SELECT are locked before the old table is dropped. So a replacement that would
@@ -197,6 +217,8 @@ static void check_replacement(struct ls_provider *p)
             ls_guarded_session_stop(NULL);
         } else if (asks_for_unkeyed(&s)) {
             ls_guarded_session_stop(unkeyed);
+        } else {
+            expect_replacement(p, &s.text);
         }
     }
     free(s.memory);
@@ -223,9 +245,18 @@ static void note_held(const char *db, const char *table, unsigned long long quer
     }
     const struct statement s = read_statement();
     if (ls_lexer_is(&s.head.at_verb, "LOCK")) {
-        ls_held_tables_add(query_id, db, table);
+        ls_held_tables_add(LS_HELD_BY_LOCK_TABLES, query_id, db, table);
     }
     free(s.memory);
+}
+
+/* A replay of CREATE TABLE ... SELECT would log its GTID twice. */
+static void note_source(const char *db, const char *table, unsigned long long query_id)
+{
+    if (!ls_server_holds_table_locks() && !ls_server_can_close_connection() &&
+        (traits_of(db, table) & LS_TRAIT_INNODB) != 0) {
+        ls_held_tables_add(LS_HELD_BY_STATEMENT, query_id, db, table);
+    }
 }
 
 static void locks(const char *user, const char *db, const char *table, bool writes,
@@ -233,8 +264,17 @@ static void locks(const char *user, const char *db, const char *table, bool writ
 {
     struct ls_provider *p = atomic_load(&served);
     const bool creates = ls_session_creates_table();
+    const char *outside = p != NULL && writes ? ls_outsiders_refusal_of_lock(user, db) : NULL;
 
+    if (outside != NULL) {
+        ls_guarded_session_stop(outside);
+        return;
+    }
     note_held(db, table, query_id);
+    if (p != NULL && !writes && ls_changed_settings_concern_reads() &&
+        ls_guarded_session_has_client()) {
+        (void)ls_changed_settings_lock(query_id, traits_of(db, table), false);
+    }
     if (p == NULL || (!writes && !creates) || !ls_guarded_session_is_client(user) ||
         ls_server_is_killed()) {
         return;
@@ -245,13 +285,18 @@ static void locks(const char *user, const char *db, const char *table, bool writ
     if (creates && !ls_server_is_killed()) {
         check_definition();
     }
+    if (!writes && !ls_server_is_killed()) {
+        note_source(db, table, query_id);
+    }
     if (!writes || ls_server_is_killed()) {
         return;
     }
     writing = (struct writing){.query_id = query_id};
+    ls_row_keys_begin_statement(p);
     const uint32_t traits = traits_of(db, table);
     const char *fault =
         meets_online_copy(p, db, table) ? fenced : ls_lock_faults_of_write(db, table, traits);
+    fault = fault != NULL ? fault : ls_changed_settings_lock(query_id, traits, true);
     if (fault != NULL) {
         ls_guarded_session_stop(fault);
         return;
@@ -291,8 +336,28 @@ static void has_created(const char *db, const char *table)
     follow_replacement(db, table, false);
 }
 
+/* The server does not replicate DROP SEQUENCE if the session has a temporary table of that name. */
+static void follow_sequence(const char *db, const char *table)
+{
+    struct ls_provider *p = atomic_load(&served);
+
+    if (p == NULL || !ls_guarded_session_follows_replacements() ||
+        !ls_guarded_session_is_client("")) {
+        return;
+    }
+    const struct statement s = read_statement();
+    if (s.head.verb == LS_VERB_DROP && s.head.target == LS_ON_SEQUENCE) {
+        const struct ls_table_name n = name_of(db, table);
+
+        ls_client_replace_follow(p, &n, false, true);
+        ls_client_replace_fails_early(p);
+    }
+    free(s.memory);
+}
+
 static void has_dropped(const char *db, const char *table)
 {
+    follow_sequence(db, table);
     follow_replacement(db, table, true);
 }
 
@@ -305,7 +370,32 @@ static void alters(void)
     }
 }
 
-static void fails(void)
+static void doubt_rows(struct ls_provider *p)
+{
+    uint64_t id = 0;
+    struct ls_trx *trx =
+        ls_guarded_session_transaction(&id) ? ls_trx_find(&p->client->trxs, id) : NULL;
+
+    if (trx != NULL) {
+        trx->may_lack_rows = true;
+    }
+}
+
+/* The statements of a trigger or function have later query ids than the one that runs it. */
+static void follow_locked(struct ls_provider *p, unsigned long long query_id, const char *text,
+                          size_t len, bool has_failed)
+{
+    const struct ls_statement st = ls_statement_of(text, len);
+
+    if (ls_lexer_is(&st.at_verb, "SAVEPOINT")) {
+        locked_savepoint = query_id;
+    } else if (has_failed && query_id < locked_savepoint && !ls_lexer_is(&st.at_verb, "CALL") &&
+               ls_guarded_session_may_lose_rows(true)) {
+        doubt_rows(p);
+    }
+}
+
+static void fails(unsigned code, const char *message)
 {
     struct ls_provider *p = atomic_load(&served);
     uint64_t id = 0;
@@ -313,22 +403,43 @@ static void fails(void)
     if (p == NULL) {
         return;
     }
+    ls_apply_failure_note_audited(code, message);
     if (!ls_guarded_session_transaction(&id)) {
         if (ls_guarded_session_follows_replacements() && ls_session_creates_table()) {
             ls_client_replace_fails_early(p);
         }
     } else if (ls_guarded_session_may_lose_rows(writing.has_savepoint)) {
-        struct ls_trx *trx = ls_trx_find(&p->client->trxs, id);
-
-        if (trx != NULL) {
-            trx->may_lack_rows = true;
-        }
+        doubt_rows(p);
     }
 }
 
-static void has_executed(unsigned long long query_id, const char *text, size_t len)
+static void begins(const char *text, size_t len)
 {
-    ls_held_tables_forget_unlocked();
+    struct ls_provider *p = atomic_load(&served);
+
+    if (ls_guarded_session_has_client()) {
+        ls_changed_settings_begin(text, len);
+    }
+    if (p != NULL && ls_guarded_session_is_client("")) {
+        ls_row_keys_begin_statement(p);
+        expect_replacement(p, &(struct ls_sql_text){text, len, 0}); /* it may lock no table */
+    }
+}
+
+static void has_executed(unsigned long long query_id, const char *text, size_t len, bool has_failed)
+{
+    struct ls_provider *p = atomic_load(&served);
+
+    if (p != NULL) {
+        ls_client_replace_expect(p, false);
+    }
+    if (p != NULL && ls_server_holds_table_locks()) {
+        follow_locked(p, query_id, text, len, has_failed);
+    }
+    ls_held_tables_end_statement(query_id);
+    if (ls_guarded_session_has_client()) {
+        ls_changed_settings_end(query_id, text, len, has_failed);
+    }
     if (query_id == writing.query_id) {
         writing = (struct writing){0};
     } else if (writing.query_id != 0) {
@@ -344,10 +455,17 @@ static void ends(void)
     ls_guard_plugin_note(false);
 }
 
+static void has_ended_session(unsigned long connection_id)
+{
+    ls_held_tables_forget(connection_id);
+    ls_changed_settings_forget(connection_id);
+}
+
 const struct lockstep_guard *lockstep_guard_v1(void)
 {
-    static const struct lockstep_guard guard = {
-        locks, has_created, has_dropped, alters, fails, has_executed, ends, ls_held_tables_forget};
+    static const struct lockstep_guard guard = {locks,        has_created, has_dropped,
+                                                alters,       fails,       begins,
+                                                has_executed, ends,        has_ended_session};
 
     if (!ls_guard_plugin_is_needed()) {
         return NULL;

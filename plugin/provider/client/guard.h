@@ -9,8 +9,11 @@
  *   cannot send, and with a foreign key's name, for which no applier could wait.
  * - It notes a statement that fails while both checks are off, or after its trigger or function has
  *   set a savepoint (mariadb/hooks/failed_statement.h). Its transaction cannot commit.
- * - It notes the tables of each LOCK TABLES (held_tables.h).
- * - It follows CREATE OR REPLACE TABLE ... SELECT (rule 42), but only after the server's drop. */
+ * - It notes the tables of each LOCK TABLES and CREATE TABLE ... SELECT (held_tables.h), the
+ * settings that a session changes (changed_settings.h), and an applier's errors.
+ * - It follows CREATE OR REPLACE TABLE ... SELECT (rule 42), and has all nodes drop a sequence
+ *   that the server has dropped unreplicated.
+ * - It refuses the writes of mariadb/server/session/outsiders.h. */
 #ifndef LS_PROVIDER_CLIENT_GUARD_H
 #define LS_PROVIDER_CLIENT_GUARD_H
 

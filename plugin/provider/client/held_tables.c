@@ -2,6 +2,8 @@
 #include "plugin/provider/client/held_tables.h"
 
 #include "plugin/provider/mariadb/server/abi/server.h"
+#include "plugin/provider/mariadb/server/schema/foreign_keys.h"
+#include "plugin/provider/mariadb/server/schema/table_traits.h"
 #include "plugin/provider/order/trx.h"
 
 #include "wsrep/base/alloc.h"
@@ -25,7 +27,9 @@ struct holder {
     struct holder *next;
     unsigned long connection_id;
     unsigned long long query_id;
+    enum ls_holding how;
     struct table *tables;
+    bool lacks_relatives;
 };
 
 /* A pool of threads moves a connection between statements, so nothing here is thread-local. */
@@ -67,7 +71,8 @@ static struct table *make_table(const char *db, const char *table, struct table 
     return t;
 }
 
-void ls_held_tables_add(unsigned long long query_id, const char *db, const char *table)
+void ls_held_tables_add(enum ls_holding how, unsigned long long query_id, const char *db,
+                        const char *table)
 {
     const unsigned long id = ls_server_connection_id();
 
@@ -82,6 +87,8 @@ void ls_held_tables_add(unsigned long long query_id, const char *db, const char 
         free_tables(h);
         h->query_id = query_id;
     }
+    h->how = how;
+    h->lacks_relatives = how == LS_HELD_BY_LOCK_TABLES;
     /* The server reports a table once for each of its partitions. */
     if (h->tables == NULL || strcmp(h->tables->name, table) != 0 ||
         strcmp(h->tables->db, db) != 0) {
@@ -107,39 +114,93 @@ void ls_held_tables_forget(unsigned long connection_id)
     ls_mutex_unlock(&lock);
 }
 
-void ls_held_tables_forget_unlocked(void)
+/* Only its own connection changes an entry, so that may use it without the lock. */
+static struct holder *own_holder(void)
 {
-    if (atomic_load(&has_holders) && !ls_server_holds_table_locks()) {
-        ls_held_tables_forget(ls_server_connection_id());
+    if (!atomic_load(&has_holders)) {
+        return NULL;
+    }
+    const unsigned long id = ls_server_connection_id();
+    ls_mutex_lock(&lock);
+    struct holder *h = *find(id);
+    ls_mutex_unlock(&lock);
+    return h;
+}
+
+/* The statements of a function have later query ids than the one that calls it. */
+void ls_held_tables_end_statement(unsigned long long query_id)
+{
+    const struct holder *h = own_holder();
+
+    if (h != NULL && (h->how == LS_HELD_BY_STATEMENT ? query_id <= h->query_id
+                                                     : !ls_server_holds_table_locks())) {
+        ls_held_tables_forget(h->connection_id);
+    }
+}
+
+/* Appends the table, unless the list has it. False: its name is unknown. */
+static bool add_relative(struct holder *h, uint64_t name)
+{
+    struct table **at = &h->tables;
+    struct ls_fk_table n;
+
+    if (!ls_foreign_keys_table(name, &n)) {
+        return false;
+    }
+    while (*at != NULL && (strcmp((*at)->name, n.table) != 0 || strcmp((*at)->db, n.schema) != 0)) {
+        at = &(*at)->next;
+    }
+    if (*at == NULL) {
+        *at = make_table(n.schema, n.table, NULL);
+    }
+    return true;
+}
+
+static bool add_each(struct holder *h, bool (*list)(uint64_t, uint64_t **, size_t *), uint64_t of)
+{
+    uint64_t *names = NULL;
+    size_t count = 0;
+    bool is_known = list(of, &names, &count);
+
+    for (size_t i = 0; is_known && i < count; i++) {
+        is_known = add_relative(h, names[i]);
+    }
+    free(names);
+    return is_known;
+}
+
+/* It waits for the foreign keys, so a session that only reads is spared it. */
+static void add_relatives(struct holder *h)
+{
+    h->lacks_relatives = false;
+    for (const struct table *t = h->tables; t != NULL && !h->lacks_relatives; t = t->next) {
+        const uint64_t name = ls_table_traits_get((struct ls_piece){t->db, strlen(t->db)},
+                                                  (struct ls_piece){t->name, strlen(t->name)})
+                                  .name;
+
+        h->lacks_relatives = !add_each(h, ls_foreign_keys_parents, name) ||
+                             !add_each(h, ls_foreign_keys_children, name);
     }
 }
 
 /* Calls fn for each table until it returns true, and returns whether it has. */
 static bool has_table(bool (*fn)(void *arg, const struct table *t), void *arg)
 {
+    struct holder *h = own_holder();
     bool found = false;
 
-    if (!atomic_load(&has_holders)) {
-        return false;
+    if (h != NULL && h->lacks_relatives) {
+        add_relatives(h);
     }
-    const unsigned long id = ls_server_connection_id();
-    ls_mutex_lock(&lock);
-    const struct holder *h = *find(id);
     for (const struct table *t = h != NULL ? h->tables : NULL; t != NULL && !found; t = t->next) {
         found = fn(arg, t);
     }
-    ls_mutex_unlock(&lock);
     return found;
-}
-
-static bool is_any(void *arg, const struct table *t)
-{
-    return true;
 }
 
 bool ls_held_tables_exist(void)
 {
-    return has_table(is_any, NULL);
+    return own_holder() != NULL;
 }
 
 static bool add_key(void *trx, const struct table *t)
@@ -150,9 +211,20 @@ static bool add_key(void *trx, const struct table *t)
     return false;
 }
 
+static bool add_database_key(void *trx, const struct table *t)
+{
+    ls_trx_add_key(trx, &(struct ls_piece){t->db, strlen(t->db)}, 1, LS_KEY_EXCLUSIVE, NULL);
+    return false;
+}
+
 void ls_held_tables_add_keys(struct ls_trx *trx)
 {
+    const struct holder *h = own_holder();
+
     (void)has_table(add_key, trx);
+    if (h != NULL && h->lacks_relatives) {
+        (void)has_table(add_database_key, trx);
+    }
 }
 
 static bool has_prefix(void *arg, const struct table *t)

@@ -54,10 +54,21 @@ static bool is_versioned_by_time(const struct ls_table_traits *traits)
            !ls_table_has(traits, LS_TRAIT_BY_TRANSACTION);
 }
 
+/* What this node had committed when this thread's last statement began; 0: unknown. */
+static _Thread_local int64_t stored_at_begin;
+
+void ls_row_keys_begin_statement(struct ls_provider *p)
+{
+    stored_at_begin = ls_monitor_position(&p->apply_order);
+}
+
+/* Without patches the first key can come after a row is removed. */
 static void note_stored(struct ls_provider *p, struct ls_trx *trx)
 {
     if (trx->stored_seqno == 0 && trx->rows.table_count == 0) { /* it has removed nothing yet */
-        trx->stored_seqno = ls_monitor_position(&p->apply_order);
+        const int64_t now = ls_monitor_position(&p->apply_order);
+
+        trx->stored_seqno = stored_at_begin > 0 && stored_at_begin < now ? stored_at_begin : now;
     }
 }
 

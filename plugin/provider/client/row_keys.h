@@ -12,6 +12,9 @@
 struct ls_provider;
 struct ls_trx;
 
+/* For the audit interface (guard.h): this thread begins a statement, or its work on the rows. */
+void ls_row_keys_begin_statement(struct ls_provider *p);
+
 /* Adds the write-set's keys for one key that the server has passed. Sets *is_refused and the
  * client's error instead if the server would not replicate this change. */
 enum ls_rc ls_row_keys_add(struct ls_provider *p, struct ls_trx *trx, const wsrep_key_t *key,

@@ -2,6 +2,7 @@
  * a query event before it whenever the settings have changed. */
 #include "plugin/provider/client/row_settings.h"
 
+#include "plugin/provider/client/changed_settings.h"
 #include "plugin/provider/client/writes.h"
 #include "plugin/provider/ddl/session_settings.h"
 #include "plugin/provider/mariadb/formats/rewrite.h"
@@ -16,6 +17,7 @@
 #include "plugin/binlog/write.h"
 #include "wsrep/base/alloc.h"
 #include "wsrep/os/spill.h"
+#include "wsrep/os/thread.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -25,8 +27,8 @@ static void *make_event(const char *zone, struct ls_piece record, size_t *size)
     uint8_t plain[LS_EVENT_MADE_MAX];
 
     *size = ls_event_make_timed_query(0, 0, 0, LS_SETTINGS_CARRIER, plain);
-    void *zoned = ls_rewrite_time_zone(plain, *size, zone, size);
-    void *event = ls_rewrite_settings(zoned, *size, record, size);
+    void *zoned = zone != NULL ? ls_rewrite_time_zone(plain, *size, zone, size) : NULL;
+    void *event = ls_rewrite_settings(zoned != NULL ? zoned : plain, *size, record, size);
     free(zoned);
     return event;
 }
@@ -54,12 +56,13 @@ static bool is_computed(const struct ls_table_traits *table)
     return ls_table_has(table, LS_TRAIT_STORED_COLUMN | LS_TRAIT_VIRTUAL_INDEX);
 }
 
-static void note_at(struct ls_trx_rows *rows, size_t at)
+/* False: the session cannot be read. */
+static bool note_at(struct ls_trx_rows *rows, size_t at)
 {
     struct ls_trx_settings noted = {.at = at};
 
     if ((noted.event = make_carrier(&noted.size)) == NULL) {
-        return;
+        return false;
     }
     /* Those from this offset on are of this statement, or of one that has written nothing or was
      * rolled back. */
@@ -71,36 +74,77 @@ static void note_at(struct ls_trx_rows *rows, size_t at)
     if (last != NULL && last->size == noted.size &&
         memcmp(last->event, noted.event, noted.size) == 0) {
         free(noted.event);
-        return;
+        return true;
     }
     rows->settings = ls_resize_array(rows->settings, rows->settings_count + 1, sizeof(noted));
     rows->settings[rows->settings_count++] = noted;
+    return true;
 }
 
-/* Without patches neither the other settings nor a statement's place among the events are known. So
- * one time zone must serve the whole transaction. */
-static void note_zone(struct ls_trx_rows *rows, const struct ls_table_traits *table)
+/* The values with which every session has begun. After a SET GLOBAL no write relies on them. The
+ * record is empty if they cannot be read. */
+static struct ls_piece global_record(void)
 {
+    static ls_mutex lock = LS_MUTEX_STATIC;
+    static struct ls_piece known;
+    struct ls_variable_values values = {0};
+
+    ls_mutex_lock(&lock);
+    if (known.len == 0 &&
+        ls_variables_read(LS_VARIABLES_GLOBAL, LS_SETTINGS_OF_EXPRESSIONS, &values)) {
+        known.data = ls_settings_encode(ls_variables_list(), &values, LS_SETTINGS_OF_EXPRESSIONS,
+                                        LS_SETTINGS_OLDER_MAX, &known.len);
+    }
+    const struct ls_piece record = known.len > 0 ? known : (struct ls_piece){"", 1};
+    ls_mutex_unlock(&lock);
+    ls_variable_values_free(&values);
+    return record;
+}
+
+static void note_for_all(struct ls_trx_rows *rows, const char *zone)
+{
+    if (rows->settings_count == 0) {
+        rows->settings = ls_resize_array(rows->settings, 1, sizeof(*rows->settings));
+        rows->settings[rows->settings_count++] = (struct ls_trx_settings){0};
+    }
+    free(rows->settings[0].event);
+    rows->settings[0].event = make_event(zone, global_record(), &rows->settings[0].size);
+}
+
+static void note_zone(struct ls_trx_rows *rows)
+{
+    static const char unnamed[] =
+        "Rolled back, and no node has changed. A generated column depends on the time zone, and "
+        "without patches (server.patches) this node cannot send this session's. Keep one time_zone "
+        "for the whole transaction: the global one, or an offset such as '+02:00'";
+    const uint64_t sample = ls_zone_sample();
     char name[LS_ZONE_NAME_SIZE];
 
-    if (!ls_table_has(table, LS_TRAIT_ZONED_COLUMN) || rows->has_unnamed_zone) {
-        return;
-    }
-    const uint64_t sample = ls_zone_sample();
     if (rows->zone != 0) {
-        rows->has_unnamed_zone = sample != rows->zone;
+        rows->unsent = sample != rows->zone ? unnamed : NULL;
         return;
     }
     rows->zone = sample;
     const enum ls_zone_naming naming = ls_zone_name(name);
-    rows->has_unnamed_zone = naming == LS_ZONE_UNNAMED;
-    if (naming == LS_ZONE_NAMED && rows->settings_count == 0) {
-        const struct ls_piece empty_record = {"", 1};
-        struct ls_trx_settings noted = {0};
+    rows->unsent = naming == LS_ZONE_UNNAMED ? unnamed : NULL;
+    if (naming == LS_ZONE_NAMED) {
+        note_for_all(rows, name);
+    }
+}
 
-        noted.event = make_event(name, empty_record, &noted.size);
-        rows->settings = ls_resize_array(rows->settings, 1, sizeof(noted));
-        rows->settings[rows->settings_count++] = noted;
+/* Without patches neither the session's settings nor a statement's place among the events are
+ * known. So one time zone and the global settings must serve the whole transaction. */
+static void note_unreadable(struct ls_trx_rows *rows, const struct ls_table_traits *table)
+{
+    if (rows->unsent == NULL && ls_table_has(table, LS_TRAIT_ZONED_COLUMN)) {
+        note_zone(rows);
+    }
+    if (rows->unsent == NULL &&
+        ls_table_has(table, LS_TRAIT_DIVIDING_COLUMN | LS_TRAIT_SETTING_COLUMN)) {
+        rows->unsent = ls_changed_settings_refusal(table->has);
+        if (rows->settings_count == 0) {
+            note_for_all(rows, NULL);
+        }
     }
 }
 
@@ -112,9 +156,29 @@ void ls_row_settings_note(struct ls_trx *trx, const struct ls_table_traits *tabl
         return;
     }
     if (!ls_failed_statement_cache_size(trx->session, &size)) {
-        note_zone(&trx->rows, table);
+        note_unreadable(&trx->rows, table);
     } else if (size >= trx->sent_size) {
         note_at(&trx->rows, (size_t)(size - trx->sent_size));
+    }
+}
+
+static bool creates_table(const struct ls_trx *trx, const struct ls_writes *w)
+{
+    const struct ls_piece own = ls_ws_ordered_data(trx->builder);
+
+    return w->has_statements && ls_ctas_is_in(own.data, own.len);
+}
+
+void ls_row_settings_note_creation(struct ls_trx *trx, const struct ls_writes *w)
+{
+    const bool creates = creates_table(trx, w);
+
+    for (const struct ls_named_table *t = w->tables; creates && t != NULL; t = t->next) {
+        if (t->has_rows && is_computed(&t->traits)) {
+            if (!note_at(&trx->rows, 0)) {
+                note_unreadable(&trx->rows, &t->traits);
+            }
+        }
     }
 }
 
@@ -184,21 +248,10 @@ static void copy_events(struct ls_provider *p, struct copy *c, struct ls_piece e
 
 enum ls_rc ls_row_settings_add(struct ls_provider *p, struct ls_trx *trx, const struct ls_writes *w)
 {
-    const struct ls_piece own = ls_ws_ordered_data(trx->builder);
     struct copy c = {.trx = trx, .rc = LS_OK};
     size_t size;
 
-    /* That statement passes no key before its rows, and commits while its settings are in force. */
-    const bool creates = w->has_statements && ls_ctas_is_in(own.data, own.len);
-    for (const struct ls_named_table *t = w->tables; creates && t != NULL; t = t->next) {
-        if (t->has_rows && is_computed(&t->traits)) {
-            note_at(&trx->rows, 0);
-            if (trx->rows.settings_count == 0) {
-                note_zone(&trx->rows, &t->traits);
-            }
-        }
-    }
-    if (trx->rows.settings_count > 0 || creates) {
+    if (trx->rows.settings_count > 0 || creates_table(trx, w)) {
         void *events = ls_ws_take_ordered_data(trx->builder, &size);
 
         copy_events(p, &c, (struct ls_piece){events, size});

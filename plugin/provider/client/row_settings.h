@@ -12,6 +12,9 @@ struct ls_writes;
 
 /* Notes the settings of the running statement, if the table that it writes needs them. */
 void ls_row_settings_note(struct ls_trx *trx, const struct ls_table_traits *table);
+/* Does that for a CREATE TABLE ... SELECT, which passes no key before its rows, and commits while
+ * its settings are in force. */
+void ls_row_settings_note_creation(struct ls_trx *trx, const struct ls_writes *w);
 /* Puts the settings into the complete write-set. Call it before ls_cascade_times_add(), whose
  * offsets it moves. */
 enum ls_rc ls_row_settings_add(struct ls_provider *p, struct ls_trx *trx,

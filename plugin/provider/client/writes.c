@@ -3,6 +3,7 @@
 
 #include "plugin/provider/client/cut_texts.h"
 #include "plugin/provider/client/fill_values.h"
+#include "plugin/provider/client/row_settings.h"
 #include "plugin/provider/client/taken_back.h"
 #include "plugin/provider/mariadb/hooks/generated_ids.h"
 #include "plugin/provider/mariadb/server/abi/server.h"
@@ -238,11 +239,8 @@ static const char *find_unseen_difference(const struct reading *r)
                "Repeat the transaction without that statement, or in the first case with "
                "unique_checks=1";
     }
-    if (r->trx->rows.has_unnamed_zone) {
-        return "Rolled back, and no node has changed. A generated column depends on the time zone, "
-               "and without patches (server.patches) this node cannot send this session's. Keep "
-               "one time_zone for the whole transaction: the global one, or an offset such as "
-               "'+02:00'";
+    if (r->trx->rows.unsent != NULL) {
+        return r->trx->rows.unsent;
     }
     for (const struct ls_named_table *t = w->tables; w->has_cascades && t != NULL; t = t->next) {
         if (t->has_rows && (t->traits.links.reached & LS_TRAIT_VERSIONED) != 0 &&
@@ -293,6 +291,7 @@ struct ls_writes ls_writes_read(struct ls_provider *p, struct ls_trx *trx, uint3
         read_statements(&r);
     }
     if (ls_server_has_tables()) {
+        ls_row_settings_note_creation(trx, &w);
         compare_with_others(p, &r);
         o->applier_fault = o->applier_fault != NULL ? o->applier_fault : find_unseen_difference(&r);
     }

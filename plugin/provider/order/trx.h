@@ -95,8 +95,8 @@ struct ls_trx_rows {
     size_t time_count, time_capacity;
     struct ls_trx_settings *settings; /* owned by client/row_settings.c */
     size_t settings_count;
-    uint64_t zone;         /* without patches: the sample of its time zone; 0: none matters */
-    bool has_unnamed_zone; /* the other nodes cannot be told that zone */
+    uint64_t zone;      /* without patches: the sample of its time zone; 0: none matters */
+    const char *unsent; /* the client's error for a setting that the other nodes cannot be told */
 };
 
 /* Whether the write-set has written a row of the table with this hashed name. */

@@ -34,29 +34,29 @@ must sql 2 "CHANGE MASTER TO MASTER_HOST = '127.0.0.1', MASTER_PORT = 1; SET GLO
 for i in $(seq 12); do echo "CREATE TABLE t.new$i (id INT PRIMARY KEY); INSERT INTO t.k VALUES ('$i');"; done | must client 1 t
 expect "the filter of a named source, or one set at run time, leaves the appliers alone" tables_equal "1 2" t.k t.new12
 
-if [ "${PATCHES:-}" != no ]; then
-    must sql 1 "CREATE USER guest@localhost$IDENTIFIED; GRANT SELECT, INSERT ON t.* TO guest@localhost; SET GLOBAL init_connect = \"$login\""
-    cannot_log_in() { ! client 1 --user=guest -e "DO 0" 2>/dev/null; }
-    log_mark 1
-    expect "the write of an init_connect that is set at run time is refused" cannot_log_in
-    expect "  and the log says why" wait_until 20 log_adds 1 "it comes from init_connect"
-    must sql 1 "SET GLOBAL init_connect = 'CREATE TEMPORARY TABLE t.own (id INT) ENGINE=InnoDB; INSERT INTO t.own VALUES (1)';
-        GRANT CREATE TEMPORARY TABLES ON t.* TO guest@localhost"
-    expect_same "one to a temporary table is not" 1 "$(client 1 --user=guest -Ne "SELECT id FROM t.own")"
+must sql 1 "CREATE USER guest@localhost$IDENTIFIED; GRANT SELECT, INSERT ON t.* TO guest@localhost; SET GLOBAL init_connect = \"$login\""
+cannot_log_in() { ! client 1 --user=guest -e "DO 0" 2>/dev/null; }
+log_mark 1
+expect "the write of an init_connect that is set at run time is refused" cannot_log_in
+expect "  and the log says why" wait_until 20 log_adds 1 "it comes from init_connect"
+must sql 1 "SET GLOBAL init_connect = 'CREATE TEMPORARY TABLE t.own (id INT) ENGINE=InnoDB; INSERT INTO t.own VALUES (1)';
+    GRANT CREATE TEMPORARY TABLES ON t.* TO guest@localhost"
+expect_same "one to a temporary table is not" 1 "$(client 1 --user=guest -Ne "SELECT id FROM t.own")"
 
-    must sql 1 "SET GLOBAL wsrep_on = OFF"
-    must session_open early 1
-    must session early "SET @opened = 1"
-    # This connection is never idle before its write, so nothing has closed it.
-    answer=$(client 1 --delimiter=// -e \
-        "BEGIN NOT ATOMIC WHILE NOT @@GLOBAL.wsrep_on DO DO SLEEP(0.05); END WHILE; INSERT INTO t.k VALUES ('outside'); END//" 2>&1 &
-        is_waiting() { [ "$(sql 1 "SELECT COUNT(*) FROM information_schema.PROCESSLIST WHERE STATE = 'User sleep'")" = 1 ]; }
-        wait_until 20 is_waiting && sql 1 "SET GLOBAL wsrep_on = ON"
-        wait)
-    expect "a connection that was opened while the global wsrep_on was off cannot write" grep -q "Write from a new connection" <<<"$answer"
+must sql 1 "SET GLOBAL wsrep_on = OFF"
+must session_open early 1
+must session early "SET @opened = 1"
+# This connection is never idle before its write, so nothing has closed it.
+answer=$(client 1 --delimiter=// -e \
+    "BEGIN NOT ATOMIC WHILE NOT @@GLOBAL.wsrep_on DO DO SLEEP(0.05); END WHILE; INSERT INTO t.k VALUES ('outside'); END//" 2>&1 &
+    is_waiting() { [ "$(sql 1 "SELECT COUNT(*) FROM information_schema.PROCESSLIST WHERE STATE = 'User sleep'")" = 1 ]; }
+    wait_until 20 is_waiting && sql 1 "SET GLOBAL wsrep_on = ON"
+    wait)
+expect "a connection that was opened while the global wsrep_on was off cannot write" grep -q "Write from a new connection" <<<"$answer"
+if [ "${PATCHES:-}" != no ]; then
     expect "  and an idle one is closed" wait_until 20 log_adds 1 "Closed connection [0-9]+: it was opened while the global wsrep_on was off"
     is_alone() { [ "$(sql 1 "SELECT COUNT(*) FROM information_schema.PROCESSLIST WHERE USER = 'root'")" = 1 ]; }
     expect "  for good" wait_until 20 is_alone
-    must wait_until 20 sql 1 "INSERT INTO t.k VALUES ('new connection')"
-    expect "the nodes are equal" tables_equal "1 2" t.k
 fi
+must wait_until 20 sql 1 "INSERT INTO t.k VALUES ('new connection')"
+expect "the nodes are equal" tables_equal "1 2" t.k

@@ -69,6 +69,24 @@ must run 1 "CREATE TRIGGER saves AFTER INSERT ON loaded FOR EACH ROW SAVEPOINT i
 goes_on BEGIN "INSERT INTO loaded VALUES (2)" "INSERT INTO loaded VALUES (3), (4), (1)"
 expect "that of a failed statement's trigger does" grep -q "^ERROR 1180 .*set a savepoint" "$LS_WORK/answer"
 expect "and no node has its rows" everywhere 1 "SELECT COUNT(*) FROM loaded"
+goes_on "SET autocommit = 0" "LOCK TABLES loaded WRITE" "INSERT INTO loaded VALUES (2)" "INSERT INTO loaded VALUES (3), (4), (1)"
+expect "also under LOCK TABLES" grep -q "^ERROR 1180 .*set a savepoint" "$LS_WORK/answer"
+expect "and no node has those rows" everywhere 1 "SELECT COUNT(*) FROM loaded"
+
+# ---- drops that the server does not announce ----
+must run 1 "CREATE SEQUENCE hidden INCREMENT BY 0; CREATE TEMPORARY TABLE hidden (id INT); DROP SEQUENCE hidden"
+expect "all nodes drop a sequence behind a temporary table" everywhere 0 "$(tables hidden)"
+is_marked() { grep -q "^ddl:" "$(node_dir 1)/data/grastate.dat"; }
+must run 1 "CREATE TABLE old (id INT PRIMARY KEY)"
+must wait_until 20 eval '! is_marked'
+must session_open reader 1
+must session reader "BEGIN; SELECT * FROM t.old"
+run 1 "CREATE OR REPLACE TABLE old (PRIMARY KEY (id)) SELECT 1 id" &
+replacer=$!
+expect "a replacement is recorded before its drop" wait_until 20 is_marked
+session_close reader
+expect "  and succeeds" wait $replacer
+expect "  after which the record goes" wait_until 20 eval '! is_marked'
 
 # ---- RSU ----
 must sql 1 "CREATE USER plain$IDENTIFIED; GRANT ALL ON t.* TO plain"

@@ -44,3 +44,27 @@ expect "a write waits for one that needs none of its present locks" is_silent se
 expect "a dump's statements pass" is_silent session holder "ALTER TABLE t.a DISABLE KEYS; INSERT INTO t.a VALUES (3); ALTER TABLE t.a ENABLE KEYS"
 session_close holder
 expect "  and reach both nodes" both_have a 1,2,3
+
+# ---- the server locks across foreign keys ----
+must sql 1 "USE t; CREATE TABLE top (id INT PRIMARY KEY); INSERT INTO top VALUES (1), (2), (3);
+    CREATE TABLE middle (id INT PRIMARY KEY, FOREIGN KEY (id) REFERENCES top (id) ON DELETE CASCADE); INSERT INTO middle VALUES (3);
+    CREATE TABLE bottom (id INT PRIMARY KEY, FOREIGN KEY (id) REFERENCES middle (id) ON DELETE CASCADE)"
+must session_open holder 2
+must blocks "t.bottom WRITE, t.a WRITE" "DELETE FROM t.top WHERE id = 1"
+expect "a write loses against one to an ancestor" gets 1213 "INSERT INTO t.a VALUES (4)"
+must unlock
+expect "  which then arrives" both_have top 2,3
+
+# ---- CREATE TABLE ... SELECT is not replayed, because that would log its GTID twice ----
+must session_open gate 2
+must is_silent session gate "LOCK TABLES t.b READ"
+must sql 1 "BEGIN; INSERT INTO t.b VALUES (2); DELETE FROM t.free; COMMIT"
+must wait_until 30 is_blocked
+sent=$(status 2 wsrep_replicated)
+session_send holder "CREATE TABLE t.copy (PRIMARY KEY (id)) SELECT id FROM t.free"
+must wait_until 30 has_sent "$sent"
+session_close gate
+expect "it loses against an earlier write to its source" eval '[[ $(session_answer holder) = *"ERROR 1213"* ]]'
+expect_same "  without a replay" 0 "$(status 2 wsrep_local_replays)"
+expect "  and can be repeated" is_silent session holder "CREATE TABLE t.copy (PRIMARY KEY (id)) SELECT id FROM t.top"
+expect "  on all nodes" both_have copy 2,3

@@ -30,6 +30,7 @@ static _Thread_local struct {
     bool noticed;        /* at later syncs the table is the new one */
     bool missed;         /* a statement before its replay has needed the old table */
     bool follows_events; /* of the audit interface */
+    bool is_expected;    /* it has a mark of its own in grastate.dat */
     struct ls_replacement *open;
 } local;
 
@@ -81,6 +82,18 @@ static void notice(void *ctx, const struct ls_table_name *table, bool ordered)
     }
 }
 
+void ls_client_replace_expect(struct ls_provider *p, bool is_expected)
+{
+    if (is_expected && !local.is_expected && !local.noticed) {
+        ls_ddl_mark_sync_earlier(p);
+        ls_ddl_mark_doubt(p);
+        local.is_expected = true;
+    } else if (!is_expected && local.is_expected) {
+        ls_saved_state_mark_safe(p->data.saved, NULL);
+        local.is_expected = false;
+    }
+}
+
 /* The old table's definition is gone, so it is taken to differ from whatever comes. */
 void ls_client_replace_follow(struct ls_provider *p, const struct ls_table_name *table,
                               bool ordered, bool has_dropped)
@@ -91,6 +104,7 @@ void ls_client_replace_follow(struct ls_provider *p, const struct ls_table_name 
         local.noticed = local.follows_events = true;
         local.open = ls_replacements_open(p, table, has_dropped, LS_FINGERPRINT_NONE);
     }
+    ls_client_replace_expect(p, false);
 }
 
 static void await_applied(struct ls_provider *p, int64_t seqno)
@@ -132,9 +146,10 @@ static bool drop_on_all_nodes(struct ls_provider *p, struct ls_replacement *r, b
     if (seqno == LS_SEQNO_UNDEFINED) {
         return false;
     }
-    ls_info("CREATE OR REPLACE TABLE ... SELECT has failed after the server had dropped %s.%s. All "
-            "nodes drop that table, with seqno %lld",
-            t->db, t->table, (long long)seqno);
+    ls_info(
+        "The server has dropped %s.%s on this node only, as a failed CREATE OR REPLACE TABLE ... "
+        "SELECT does. All nodes drop that table, with seqno %lld",
+        t->db, t->table, (long long)seqno);
     ls_replacements_close_at(p, r, seqno);
     if (!locked) {
         await_applied(p, seqno);

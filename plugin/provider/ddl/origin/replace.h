@@ -16,6 +16,9 @@ void ls_client_replace_destroy(struct ls_provider *p);
  * created it. ordered: it is applied, replayed or TOI. */
 void ls_client_replace_follow(struct ls_provider *p, const struct ls_table_name *table,
                               bool ordered, bool has_dropped);
+/* Likewise: such a statement is about to run, or has ended. Until its drop is reported, a crash
+ * must not leave a database that is trusted. */
+void ls_client_replace_expect(struct ls_provider *p, bool is_expected);
 /* Likewise: a CREATE TABLE fails outside a transaction, and still holds its locks. */
 void ls_client_replace_fails_early(struct ls_provider *p);
 

@@ -78,6 +78,13 @@ unsigned ls_settings_kind_of(const char *name, bool is_of_session)
                                             : LS_SETTINGS_OF_EXPRESSIONS;
 }
 
+bool ls_settings_spare_new_table(const char *name)
+{
+    return is_listed("*_storage_engine analyze_* column_compression_* group_concat_max_len "
+                     "histogram_* innodb_ft_* max_* system_versioning_* use_stat_tables ",
+                     name);
+}
+
 void ls_variable_values_free(struct ls_variable_values *v)
 {
     for (size_t i = 0; i < LS_SETTINGS_MAX; i++) {

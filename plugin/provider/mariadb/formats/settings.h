@@ -57,6 +57,10 @@ void ls_variable_values_free(struct ls_variable_values *v);
 /* Returns the kind of a variable that can be set, or 0 if it need not travel. */
 unsigned ls_settings_kind_of(const char *name, bool is_of_session);
 
+/* Whether this one of LS_SETTINGS_OF_STATEMENTS adds nothing to a new table's printed definition.
+ */
+bool ls_settings_spare_new_table(const char *name);
+
 /* Returns a record, for free(), of the variables of these kinds. It omits those that would take it
  * above `most` bytes. */
 void *ls_settings_encode(const struct ls_variables *all, const struct ls_variable_values *values,

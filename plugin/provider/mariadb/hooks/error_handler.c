@@ -25,7 +25,9 @@ static void handle_error(unsigned code, const char *text, unsigned long flags)
             ls_refused_release_note_error(code);
         }
         usual_handler(code, ls_server_error_text(code, ls_size_error_reword(text)), flags);
-        ls_apply_failure_note(code, text, is_first);
+        if (ls_session_error() != 0) { /* else a handler has taken it */
+            ls_apply_failure_note(code, text, is_first);
+        }
         ls_replace_note_error();
         ls_connections_note_error(code, text);
     }

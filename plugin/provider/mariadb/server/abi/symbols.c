@@ -55,6 +55,7 @@ static const char *const public_symbols[] = {
     "wsrep_on",
     "wsrep_thd_LOCK",
     "wsrep_thd_UNLOCK",
+    "wsrep_thd_client_state_str",
     "wsrep_thd_is_local",
     "wsrep_thd_transaction_id",
     "wsrep_thd_transaction_state_str",

@@ -36,15 +36,19 @@ bool ls_apply_failure_is_of_copy(unsigned code, const char *message)
 
 void ls_apply_failure_note(unsigned code, const char *message, bool is_first)
 {
-    if (ls_session_error() == 0) { /* a handler has taken it */
-        return;
-    }
     raised = raised || (code != LS_ER_KEY_NOT_FOUND && code != LS_HA_ERR_CRASHED_ON_USAGE);
     error_count = is_first ? 0 : error_count;
     if (error_count < ERRORS_KEPT) {
         struct ls_raised_error *e = &errors[error_count++];
         e->code = code;
         ls_text_copy(e->message, sizeof(e->message), message);
+    }
+}
+
+void ls_apply_failure_note_audited(unsigned code, const char *message)
+{
+    if (ls_symbols.error_handler == NULL && !ls_apply_failure_is_of_copy(code, message)) {
+        ls_apply_failure_note(code, message, ls_session_error() == 0);
     }
 }
 

@@ -29,6 +29,13 @@ bool ls_guarded_session_is_client(const char *user)
            (ls_symbols.replicates(c) || strcmp(user, "delayed") == 0);
 }
 
+bool ls_guarded_session_has_client(void)
+{
+    void *c = connection();
+
+    return c != NULL && ls_server_connection_id() != 0 && ls_symbols.is_local(c);
+}
+
 bool ls_guarded_session_is_ordered(void)
 {
     void *c = connection();

@@ -8,6 +8,8 @@
 /* Whether its writes should be replicated as rows. That excludes TOI statements, appliers,
  * wsrep_on=OFF and the provider's own sessions. user: the name that the server gives it. */
 bool ls_guarded_session_is_client(const char *user);
+/* Whether it is a client's, with or without wsrep_on. */
+bool ls_guarded_session_has_client(void);
 /* Whether it applies or replays a write-set, or executes a TOI statement. */
 bool ls_guarded_session_is_ordered(void);
 /* Gets the id of its wsrep transaction. False: it has none. */

@@ -23,6 +23,11 @@
  * looks, so this many of the newest are examined even if it was not seen so. */
 #define ROUTINE_MAX 64
 
+static const char refusal[] =
+    "Refused, and no node has changed. The server would not replicate this write, because it comes "
+    "from init_connect or init_slave, or from a connection that was opened while the global "
+    "wsrep_on was off. Write from a new connection";
+
 static ls_mutex lock = LS_MUTEX_STATIC;
 static struct {
     ls_cond changed;
@@ -77,11 +82,33 @@ bool ls_outsiders_refuse_row(const void *handler)
         suspect(ls_server_connection_id());
     }
     ls_mutex_unlock(&lock);
-    (void)ls_server_fail_statement(
-        "Refused, and no node has changed. The server would not replicate this write, because it "
-        "comes from init_connect or init_slave, or from a connection that was opened while the "
-        "global wsrep_on was off. Write from a new connection");
+    (void)ls_server_fail_statement(refusal);
     return true;
+}
+
+static void take_switch(void *is_on, const struct ls_own_row *row)
+{
+    *(bool *)is_on = row->values[0] != NULL && row->values[0][0] == '1';
+}
+
+/* The server's own threads write its tables, and those of INSERT DELAYED and init_file. A session
+ * that has wsrep_on has begun while the global one was on. */
+const char *ls_outsiders_refusal_of_lock(const char *user, const char *db)
+{
+    const struct ls_symbols *s = &ls_symbols;
+    void *connection = ls_server_connection();
+
+    if (connection == NULL || s->client_state == NULL || s->is_local == NULL ||
+        s->replicates == NULL || !is_unjoined(connection) || !s->is_local(connection) ||
+        ls_server_connection_id() == 0 || strcmp(db, "mysql") == 0 || user[0] == '\0' ||
+        strcmp(user, "delayed") == 0 || strcmp(user, "boot") == 0) {
+        return NULL;
+    }
+    bool is_on = s->replicates(connection);
+    if (!is_on) {
+        (void)ls_local_sql_ask("SELECT @@GLOBAL.wsrep_on", LS_PATIENT, take_switch, &is_on);
+    }
+    return is_on ? refusal : NULL;
 }
 
 static bool has_account(void *connection)

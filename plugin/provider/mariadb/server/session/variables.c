@@ -89,7 +89,7 @@ static bool ask_globals(unsigned kinds, struct ls_variable_values *out)
             append(&query, v->name);
         }
     }
-    const bool ok = query.len > 0 && ls_local_sql_ask(query.text, LS_HURRIED, take_globals,
+    const bool ok = query.len > 0 && ls_local_sql_ask(query.text, LS_PATIENT, take_globals,
                                                       &(struct reading){kinds, out}) == 0;
     free(query.text);
     return ok;
@@ -191,7 +191,11 @@ void *ls_variables_record(unsigned kinds, size_t most, size_t *size)
 {
     struct ls_variable_values values = {0};
 
-    if (!ls_variables_read(LS_VARIABLES_SESSION, kinds, &values)) {
+    /* Without patches, CREATE TABLE ... SELECT runs only under the global values that matter to it
+     * (client/changed_settings.h). */
+    if (!ls_variables_read(LS_VARIABLES_SESSION, kinds, &values) &&
+        !((kinds & LS_SETTINGS_OF_STATEMENTS) != 0 && ls_public_session() == NULL &&
+          ls_variables_read(LS_VARIABLES_GLOBAL, kinds & LS_SETTINGS_OF_SESSION, &values))) {
         kinds &= ~(unsigned)LS_SETTINGS_OF_SESSION;
     }
     if ((kinds & LS_SETTINGS_OF_SERVER) != 0 && !read_own_globals(&values)) {

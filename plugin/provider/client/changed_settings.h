@@ -1,0 +1,32 @@
+/* Follows the SET statements on a node without patches, which cannot read a session while that
+ * writes. Appliers compute generated columns again, and get the node's global settings for that
+ * (row_settings.h). So a write is refused if a column may read a setting that has left that value.
+ *
+ * All functions but the last are about this thread's connection, which must be a client's. */
+#ifndef LS_PROVIDER_CLIENT_CHANGED_SETTINGS_H
+#define LS_PROVIDER_CLIENT_CHANGED_SETTINGS_H
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+/* Before one or several statements. */
+void ls_changed_settings_begin(const char *text, size_t len);
+/* Its statement has locked a table with these traits. Returns the client's error, or NULL. */
+const char *ls_changed_settings_lock(unsigned long long query_id, uint32_t traits, bool writes);
+/* After a statement. */
+void ls_changed_settings_end(unsigned long long query_id, const char *text, size_t len,
+                             bool has_failed);
+
+/* Returns the error for a write to a table with these traits, or NULL. It asks the server nothing.
+ */
+const char *ls_changed_settings_refusal(uint32_t traits);
+/* Whether a table that its statement creates could get other options than the global ones. */
+bool ls_changed_settings_shape_table(void);
+/* Whether the tables that a statement only reads can matter now. */
+bool ls_changed_settings_concern_reads(void);
+
+/* On any thread, when that connection has ended or was reset. */
+void ls_changed_settings_forget(unsigned long connection_id);
+
+#endif
