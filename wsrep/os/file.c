@@ -481,6 +481,11 @@ bool ls_file_exists(const char *path)
     return access(path, F_OK) == 0;
 }
 
+bool ls_file_is_read_only(const char *path)
+{
+    return faccessat(AT_FDCWD, path, W_OK, AT_EACCESS) != 0 && errno != ENOENT;
+}
+
 bool ls_file_is_program(const char *path)
 {
     struct stat st;

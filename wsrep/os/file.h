@@ -118,6 +118,8 @@ bool ls_file_is_below(const char *path, const char *dir);
 bool ls_file_is_same(const char *a, const char *b);
 /* Whether a file of any type has this name. */
 bool ls_file_exists(const char *path);
+/* Whether it exists, and this process may not write to it. */
+bool ls_file_is_read_only(const char *path);
 /* Whether it is a regular file that has an execute bit. */
 bool ls_file_is_program(const char *path);
 /* Returns LS_E_INVAL for a named pipe, whose opening would wait for a writer. path may be NULL or

@@ -357,6 +357,24 @@ static void keep_source_position(struct ls_provider *p, void *recv_ctx, int64_t 
     }
 }
 
+/* Does what ls_binlog_forget_gtid() does, with or without its hook: the server clears gtid_seq_no
+ * before any events, also before none that have no seqno. */
+static void forget_gtid(struct ls_provider *p, void *recv_ctx)
+{
+    static const enum ls_handle_kind unordered = LS_HANDLE_UNORDERED;
+    const wsrep_ws_handle_t handle = {.trx_id = 0, .opaque = (void *)&unordered};
+    const wsrep_trx_meta_t meta = {.gtid.seqno = WSREP_SEQNO_UNDEFINED};
+    wsrep_bool_t exit_loop = false;
+
+    if (atomic_load(&p->binlog.hooked)) {
+        ls_binlog_forget_gtid();
+    } else if (ls_server_has_binlog()) {
+        (void)p->server.apply(recv_ctx, &handle, LS_WS_TRX_START | LS_WS_TRX_END,
+                              &(wsrep_buf_t){NULL, 0}, &meta, &exit_loop);
+        atomic_fetch_add(&p->apply->exits_owed, exit_loop ? 1 : 0);
+    }
+}
+
 static bool has_executed(const struct ls_remote *r)
 {
     return !r->toi.skipped &&
@@ -381,7 +399,7 @@ static bool call_server(struct ls_provider *p, void *recv_ctx, const struct ls_i
     if (item->stream) {
         r->commits_stream = (flags & (LS_WS_TRX_END | LS_WS_ROLLBACK)) == LS_WS_TRX_END;
         r->applier = ls_server_connection();
-        ls_binlog_forget_gtid();
+        forget_gtid(p, recv_ctx);
         if ((flags & LS_WS_ROLLBACK) == 0) {
             ls_stream_tables_note_remote(&p->streams.tables, item->seqno, &view);
         }
@@ -410,6 +428,10 @@ static bool call_server(struct ls_provider *p, void *recv_ctx, const struct ls_i
     void *rewritten = isolated ? NULL : rewrite_ctas(p, item, &data);
     if (isolated || (ls_backup_hold_applies(p) && ls_ctas_is_in(data.ptr, data.len))) {
         ls_backup_hold_ordered(p, item->seqno);
+    }
+    if (isolated && !r->toi.skipped) {
+        ls_retry_await_files(p, item->seqno,
+                             (struct ls_piece){view.unordered, view.unordered_size});
     }
     if (isolated) {
         ls_remote_toi_begin(p, &r->toi);

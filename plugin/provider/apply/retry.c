@@ -13,10 +13,12 @@
 #include "plugin/provider/mariadb/hooks/stored_position.h"
 #include "plugin/provider/mariadb/server/abi/server.h"
 #include "plugin/provider/mariadb/server/applier/apply_failure.h"
+#include "plugin/provider/mariadb/server/schema/definitions.h"
 #include "plugin/provider/mariadb/server/session/session.h"
 #include "plugin/provider/node/fatal.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/stall.h"
+#include "plugin/provider/node/unrecorded.h"
 #include "plugin/server/constants.h"
 
 #include "wsrep/base/logger.h"
@@ -76,7 +78,8 @@ static struct ls_failure failure_of_rows(const struct ls_retry *r)
         .incarnation = r->incarnation,
         .own = {.cause = cause,
                 .trace = trace_of(r),
-                .can_repeat = (r->flags & LS_WS_TRX_START) != 0 && ls_stored_position_is_hooked(),
+                .can_repeat = (r->flags & LS_WS_TRX_START) != 0 &&
+                              (ls_stored_position_is_hooked() || !r->after_crash),
                 .has_client = r->is_replay}};
 }
 
@@ -141,6 +144,20 @@ void ls_retry_begin(struct ls_retry *r)
     ls_open_creations_watch();
 }
 
+/* Without the hook the server stores the position of the failed attempt. So no start may trust the
+ * database until another attempt has succeeded. */
+static void distrust_position(struct ls_retry *r)
+{
+    struct ls_error err = {0};
+
+    if (!r->is_marked) {
+        r->is_marked = true;
+        ls_unrecorded_await_state(r->provider,
+                                  ls_saved_state_mark_unsafe(r->provider->data.saved, &err),
+                                  "that a write-set must be applied again", &err);
+    }
+}
+
 bool ls_retry_withholds_position(void)
 {
     enum ls_error_cause cause = LS_CAUSE_DATA;
@@ -156,6 +173,9 @@ bool ls_retry_withholds_position(void)
         return false;
     }
     ls_stored_position_discard(true);
+    if (!ls_stored_position_is_hooked()) {
+        distrust_position(current);
+    }
     return true;
 }
 
@@ -254,13 +274,31 @@ void ls_retry_await_space(struct ls_provider *p, const struct ls_retry *r)
     ls_server_wait_end();
 }
 
+void ls_retry_await_files(struct ls_provider *p, int64_t seqno, struct ls_piece note)
+{
+    struct ls_error err = {0};
+
+    if (ls_stored_position_is_hooked() || !ls_server_has_tables() ||
+        ls_definitions_can_change(p->server.data_dir, note.data, note.len, &err) == LS_OK) {
+        return;
+    }
+    ls_warn("Seqno %lld cannot be applied yet (%s). Later commits on this node wait for it. Remove "
+            "the cause; if the node stops first, it needs an SST",
+            (long long)seqno, err.text);
+    do {
+        ls_stall_note_error(p, seqno, LS_ER_CANT_OPEN_FILE, err.text);
+    } while (pause_after(p, 0) &&
+             ls_definitions_can_change(p->server.data_dir, note.data, note.len, &err) != LS_OK);
+}
+
 static void report_failure(const struct ls_retry *r)
 {
     if (r->failures == 0) {
         ls_warn("Seqno %lld has failed on this node with error %u (%s), which does not depend on "
                 "the data. It is applied again until it succeeds, and later commits on this node "
-                "wait for it. Remove the cause if it lasts",
-                (long long)r->seqno, r->failure.error, message_of(r));
+                "wait for it. Remove the cause if it lasts%s",
+                (long long)r->seqno, r->failure.error, message_of(r),
+                r->is_marked ? ". If the node stops first, it needs an SST" : "");
     }
 }
 
@@ -269,6 +307,11 @@ static void report_failure(const struct ls_retry *r)
 static void stop_applying(struct ls_provider *p, const struct ls_retry *r)
 {
     ls_cache_space_end_wait(r->seqno);
+    if (r->is_marked) {
+        ls_fatal_diverge(p, "this node has stopped before it could apply a write-set, whose "
+                            "position the server has stored");
+        return;
+    }
     if (r->statement != NULL && r->statement->run.marked) {
         r->statement->run.marked = false;
         ls_ddl_mark_end(p);
@@ -287,6 +330,9 @@ bool ls_retry_end(struct ls_provider *p, struct ls_retry *r)
     }
     if (!r->has_failed) {
         ls_cache_space_end_wait(r->seqno);
+        if (r->is_marked && !atomic_load(&p->state.inconsistent)) {
+            ls_ddl_mark_end(p);
+        }
         if (r->failures > 0 && !atomic_load(&p->state.inconsistent)) {
             ls_info("Seqno %lld no longer stalls this node, after %u failed attempts",
                     (long long)r->seqno, r->failures);

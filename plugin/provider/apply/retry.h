@@ -36,11 +36,15 @@ struct ls_retry {
     struct ls_failure failure;       /* of the last one */
     bool is_withheld; /* this attempt has a local error, so its position is not stored */
     bool has_failed;  /* the server has confirmed that */
+    bool is_marked; /* grastate.dat shows no position, because the server has stored a wrong one */
 };
 
-/* Before the first attempt of a node without patches, which has no second one. Waits while the
- * binary log's cache would lack disk space for the rows. */
+/* Before the first attempt of a node without patches, where a failed one makes a crash cost an SST.
+ * Waits while the binary log's cache would lack disk space for the rows. */
 void ls_retry_await_space(struct ls_provider *p, const struct ls_retry *r);
+/* Before a TOI statement on such a node, which has no second attempt: the first takes a GTID. Waits
+ * while the server could not write the files of the tables that the note names. */
+void ls_retry_await_files(struct ls_provider *p, int64_t seqno, struct ls_piece note);
 
 /* Begins an attempt on this thread. */
 void ls_retry_begin(struct ls_retry *r);

@@ -4,7 +4,6 @@
 . "$(dirname "$0")/lib.sh"
 . "$(dirname "$0")/apply_again.sh"
 test_begin
-[ "${PATCHES:-}" != no ] || test_skip "a node without patches applies nothing again"
 must cluster_start_with_tmpdirs
 must sql 1 "CREATE DATABASE t; USE t; CREATE TABLE first (id INT PRIMARY KEY, b LONGBLOB); CREATE TABLE second LIKE first"
 must tables_equal "1 2 3" t.second

@@ -37,11 +37,7 @@ done
 log_mark 1 2 3
 must sql 1 "INSERT INTO t.k VALUES ('acknowledged')"
 for i in 2 3; do must wait_until 20 log_adds $i "doesn't exist"; done
-if [ "${PATCHES:-}" = no ]; then
-    for i in 2 3; do expect "node$i leaves" wait_until 20 log_adds $i "Leaving cluster"; done
-else
-    for i in 2 3; do expect "node$i waits for the table" wait_until 20 log_adds $i "It is applied again"; done
-    for i in 2 3; do must chmod 660 "$(node_dir $i)/data/t/k.frm"; done
-    expect "  and all nodes get the row" tables_equal "1 2 3" t.k
-fi
+for i in 2 3; do expect "node$i waits for the table" wait_until 20 log_adds $i "It is applied again"; done
+for i in 2 3; do must chmod 660 "$(node_dir $i)/data/t/k.frm"; done
+expect "  and all nodes get the row" tables_equal "1 2 3" t.k
 expect "there was no vote" eval '! log_adds 1 "initiates vote"'

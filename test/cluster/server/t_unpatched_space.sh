@@ -1,4 +1,4 @@
-# Without patches an applier waits for the space that the binary log's cache needs, and its node stays a member.
+# Without patches an applier waits for the space and the files that it needs, and its node stays a member.
 # shellcheck shell=bash source=test/cluster/lib.sh
 export LOCKSTEP_SERVER_PATCHES=no
 . "$(dirname "$0")/lib.sh"
@@ -20,3 +20,27 @@ must enlarge 2
 must unlink_caches 1 2 3
 must node_start 2
 expect "  and gets all rows" tables_equal "1 2 3" t.b t.k
+
+# ---- a fault that no check before the attempt finds ----
+hide_table() { sql "$1" "FLUSH LOCAL TABLES t.k" && chmod 0 "$(node_dir "$1")/data/t/k.frm"; }
+show_table() { chmod 660 "$(node_dir "$1")/data/t/k.frm"; }
+has_position() { ! grep -q "^uuid: *00000000-" "$(node_dir "$1")/data/grastate.dat"; }
+log_mark 2 3
+for i in 2 3; do must hide_table $i; done
+must sql 1 "INSERT INTO t.k VALUES (2)"
+for i in 2 3; do must wait_until 30 log_adds $i "It is applied again"; done
+must show_table 3
+expect "a node applies the write-set again" tables_equal "1 3" t.k
+expect "  and has its position back" wait_until 30 has_position 3
+node_kill 2
+must show_table 2
+must node_start 2
+expect "a node that crashes before gets the row too" tables_equal "1 2 3" t.k
+
+log_mark 3
+must chmod a-w "$(node_dir 3)/data/t"
+must sql 1 "CREATE TABLE t.later LIKE t.k; INSERT INTO t.later VALUES (1)"
+expect "DDL waits for its directory" wait_until 30 log_adds 3 "may not write in"
+must chmod u+w "$(node_dir 3)/data/t"
+expect "  and then runs" tables_equal "1 2 3" t.later
+expect "  on a node that has never left" eval '! log_says 3 "Inconsistency detected"'

@@ -14,6 +14,7 @@
 #include <string.h>
 
 #define FILE_NAME_SIZE 1024
+#define FILES_OF_DDL 16 /* that a statement opens at once, unless its table has many partitions */
 #define FILE_MAX ((size_t)64 << 20)
 
 /* The server stores a default as it prints it. */
@@ -102,6 +103,40 @@ void ls_definitions_read(const char *data_dir, const void *note, size_t size,
     if (!ls_note_each(note, size, add_table, &(struct reading){.data_dir = data_dir, .out = out})) {
         out->known = false;
     }
+}
+
+struct probe {
+    const char *data_dir;
+    enum ls_rc rc;
+    struct ls_error *err;
+};
+
+static void probe_database(void *ctx, const char *schema, const char *table)
+{
+    struct probe *p = ctx;
+    char folder[FILE_NAME_SIZE], path[PATH_MAX];
+
+    if (p->rc == LS_OK && ls_file_name_encode(schema, folder, sizeof(folder)) &&
+        snprintf(path, sizeof(path), "%s/%s", p->data_dir, folder) < PATH_MAX &&
+        ls_file_is_read_only(path)) {
+        p->rc = ls_error_set(p->err, LS_E_IO, "the server may not write in %.200s", path);
+    }
+}
+
+enum ls_rc ls_definitions_can_change(const char *data_dir, const void *note, size_t size,
+                                     struct ls_error *err)
+{
+    struct probe p = {data_dir, LS_OK, err};
+    int fds[FILES_OF_DDL], count = 0;
+
+    while (count < FILES_OF_DDL && (p.rc = ls_file_open_dir(data_dir, &fds[count], err)) == LS_OK) {
+        count++;
+    }
+    while (count > 0) {
+        ls_file_close(fds[--count]);
+    }
+    (void)ls_note_each(note, size, probe_database, &p);
+    return p.rc;
 }
 
 uint64_t ls_definitions_fingerprint(const struct ls_definitions *d)

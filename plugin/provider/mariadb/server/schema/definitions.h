@@ -3,6 +3,7 @@
 #define LS_PROVIDER_MARIADB_SERVER_SCHEMA_DEFINITIONS_H
 
 #include "plugin/records/note.h"
+#include "wsrep/base/error.h"
 
 #include <stdbool.h>
 #include <stddef.h>
@@ -26,6 +27,9 @@ void ls_definitions_read(const char *data_dir, const void *note, size_t size,
  */
 int64_t ls_definitions_file_size(const char *data_dir, const char *schema, const char *table,
                                  const char *extension);
+/* Checks that the server could open some more files, and make them in the tables' databases. */
+enum ls_rc ls_definitions_can_change(const char *data_dir, const void *note, size_t size,
+                                     struct ls_error *err);
 /* Never 0, unless they are not known. */
 uint64_t ls_definitions_fingerprint(const struct ls_definitions *d);
 
