@@ -1,5 +1,7 @@
 """Knows where one case begins in each node's binary log, through crashes and purges. Then checks these logs."""
+import os
 from collections.abc import Iterator
+from dataclasses import replace
 
 from . import binlog
 from .case import DATABASE, UNLOGGED
@@ -9,6 +11,10 @@ from .node import Node, query
 from .oracle import Finding, Oracle, general
 
 LAST = f"{DATABASE}.last_commits"
+
+
+def is_unpatched(index: int) -> bool:
+    return os.environ.get("PATCHES") == "no" or str(index + 1) in os.environ.get("UNPATCHED_NODES", "").split()
 
 
 class Logs:
@@ -82,7 +88,7 @@ class Logs:
     def offsets(self, index: int) -> set[int]:
         if index in self.cluster.retuned:
             return {0, binlog.TAG}
-        if self.conditions.flush in (0, 2):
+        if self.conditions.flush in (0, 2) and not is_unpatched(index):
             return {binlog.TAG}
         return {0}
 
@@ -94,6 +100,9 @@ class Logs:
         except binlog.Unreadable as error:
             yield general(str(error).partition("\n")[0]), str(error)[:600]
             return
+        if is_unpatched(index) and "local_gtids" not in self.conditions:  # it neither marks nor reads these Xids
+            log = [each if each.domain in (binlog.DOMAIN, binlog.SOURCE_DOMAIN) else replace(each, xid=None)
+                   for each in log]
         unlogged = [each for each in log if any(f"`{UNLOGGED}`" in row for row in each.rows)]
         self.logs[index] = [each for each in log if each not in unlogged]
         yield from binlog.order_faults(log, self.purged.get(index, 0))

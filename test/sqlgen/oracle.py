@@ -28,6 +28,8 @@ IDLE = re.compile(r"^(wsrep \w+ idle|wsrep applier committed|After apply log eve
                   r"PROCESSLIST")
 AT_WORK = re.compile(r"dispatch_command|wsrep::transaction::|Wsrep_\w+_service::")
 TRUE_REFUSAL = re.compile(r"sorts no system-versioned table")
+UNPATCHED_REFUSAL = re.compile(r"UNLOCK TABLES first|Use SET SESSION in place of SET STATEMENT|Add LOCK=SHARED|"
+                               r"without patches cannot sort|Create the table first, and fill it with INSERT")
 UNPURGED = "SHOW GLOBAL STATUS LIKE 'Innodb_history_list_length'"
 HANDLER_FRAMES = re.compile(r"my_print_stacktrace|handle_fatal_signal|libc\.so|libstdc")
 
@@ -77,12 +79,13 @@ def differences(kind, nodes, contents):
 
 
 def false_refusals(history):
-    """A node without patches may refuse more."""
-    if os.environ.get("PATCHES") == "no" or os.environ.get("UNPATCHED_NODES"):
-        return
+    """A node without patches may refuse what docs/reference/patches.md lists."""
+    may_refuse_more = os.environ.get("PATCHES") == "no" or os.environ.get("UNPATCHED_NODES")
     for outcomes in history:
         for outcome in outcomes:
             is_refused = outcome.error == 1180 and outcome.message.startswith("Refused")
+            if is_refused and may_refuse_more and UNPATCHED_REFUSAL.search(outcome.message):
+                continue
             if outcome.step.portable and is_refused and not TRUE_REFUSAL.search(outcome.message):
                 yield Finding("refusal", general(outcome.message.partition(". ")[2])[:50], told(outcome))
 
