@@ -1,4 +1,5 @@
-/* See assignments.h. Most texts are one statement of another kind, and are not read to their end. */
+/* See assignments.h. Most texts are one statement of another kind, and are not read to their end.
+ */
 #include "plugin/sql/assignments.h"
 
 #include "plugin/sql/head.h"
@@ -49,8 +50,7 @@ static void read_one(struct ls_lexer *s, enum ls_assignment_scope *scope, ls_ass
         *scope = LS_SET_SESSION;
     }
     enum ls_assignment_scope own = *scope;
-    const struct ls_lexer name =
-        ls_lexer_skip(s, "@ @") ? read_marked(*s, &own) : ls_lexer_bare(s);
+    const struct ls_lexer name = ls_lexer_skip(s, "@ @") ? read_marked(*s, &own) : ls_lexer_bare(s);
 
     if (ls_lexer_is_name(s)) {
         fn(ctx, &name, own);
@@ -68,7 +68,8 @@ static void read_list(struct ls_lexer *s, ls_assignment_fn *fn, void *ctx)
     } while (ls_lexer_skip(s, ","));
 }
 
-void ls_assignments_each(const struct ls_sql_text *text, bool is_one, ls_assignment_fn *fn, void *ctx)
+void ls_assignments_each(const struct ls_sql_text *text, bool is_one, ls_assignment_fn *fn,
+                         void *ctx)
 {
     struct ls_lexer s = ls_lexer_begin(text);
 

@@ -17,6 +17,7 @@ typedef void ls_assignment_fn(void *ctx, const struct ls_lexer *name,
 
 /* Calls fn for each assignment of each statement in the text that begins with SET. is_one: the
  * text is one statement, which may contain others. */
-void ls_assignments_each(const struct ls_sql_text *text, bool is_one, ls_assignment_fn *fn, void *ctx);
+void ls_assignments_each(const struct ls_sql_text *text, bool is_one, ls_assignment_fn *fn,
+                         void *ctx);
 
 #endif

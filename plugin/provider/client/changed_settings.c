@@ -23,8 +23,8 @@
     "div_precision_increment or default_regex_flags, which "
 #define CANNOT_SEND "Without patches (server.patches), this node cannot send it. "
 
-static const char by_session[] = NO_CHANGE
-    "this connection has set. " CANNOT_SEND "Write from a new connection that does not set it";
+static const char by_session[] = NO_CHANGE "this connection has set. " CANNOT_SEND
+                                           "Write from a new connection that does not set it";
 static const char by_global[] =
     NO_CHANGE "SET GLOBAL has changed. " CANNOT_SEND
               "Put its value into the option file of each node, and restart this one";
@@ -86,7 +86,8 @@ static void note_name(void *ctx, const struct ls_lexer *name, enum ls_assignment
     if ((scope & r->scopes) != 0) {
         r->traits |= ls_lexer_is(name, "div_precision_increment") ? LS_TRAIT_DIVIDING_COLUMN
                      : may_be_read(name)                          ? LS_TRAIT_SETTING_COLUMN
- : may_shape_table(name) ? NEW_TABLE : 0;
+                     : may_shape_table(name)                      ? NEW_TABLE
+                                                                  : 0;
     }
 }
 
