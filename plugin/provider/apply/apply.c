@@ -430,8 +430,7 @@ static bool call_server(struct ls_provider *p, void *recv_ctx, const struct ls_i
         ls_backup_hold_ordered(p, item->seqno);
     }
     if (isolated && !r->toi.skipped) {
-        ls_retry_await_files(p, item->seqno,
-                             (struct ls_piece){view.unordered, view.unordered_size});
+        ls_retry_await_files(p, &r->toi.run);
     }
     if (isolated) {
         ls_remote_toi_begin(p, &r->toi);

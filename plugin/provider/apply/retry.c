@@ -10,6 +10,7 @@
 #include "plugin/provider/apply/other_engines.h"
 #include "plugin/provider/ddl/applier.h"
 #include "plugin/provider/ddl/mark.h"
+#include "plugin/provider/mariadb/formats/summary.h"
 #include "plugin/provider/mariadb/hooks/stored_position.h"
 #include "plugin/provider/mariadb/server/abi/server.h"
 #include "plugin/provider/mariadb/server/applier/apply_failure.h"
@@ -23,6 +24,8 @@
 
 #include "wsrep/base/logger.h"
 #include "wsrep/os/clock.h"
+
+#include <string.h>
 
 #define FIRST_PAUSE_US INT64_C(100000)
 #define DOUBLINGS 5 /* the server logs each failure, and dumps the write-set to a file */
@@ -274,12 +277,26 @@ void ls_retry_await_space(struct ls_provider *p, const struct ls_retry *r)
     ls_server_wait_end();
 }
 
-void ls_retry_await_files(struct ls_provider *p, int64_t seqno, struct ls_piece note)
+/* The server's keys do not name a view. */
+bool ls_retry_lacks_files(struct ls_provider *p, const struct ls_ddl_run *r, struct ls_error *err)
 {
+    struct ls_subject subject;
+
+    if (ls_stored_position_is_hooked() || !ls_server_has_tables()) {
+        return false;
+    }
+    ls_subject_of(r->events.ptr, r->events.len, &subject);
+    return ls_definitions_can_change(
+               p->server.data_dir, r->note.ptr, r->note.len,
+               strstr(subject.statement, "VIEW") != NULL ? subject.schema : "", err) != LS_OK;
+}
+
+void ls_retry_await_files(struct ls_provider *p, const struct ls_ddl_run *r)
+{
+    const int64_t seqno = r->seqno;
     struct ls_error err = {0};
 
-    if (ls_stored_position_is_hooked() || !ls_server_has_tables() ||
-        ls_definitions_can_change(p->server.data_dir, note.data, note.len, &err) == LS_OK) {
+    if (!ls_retry_lacks_files(p, r, &err)) {
         return;
     }
     ls_warn("Seqno %lld cannot be applied yet (%s). Later commits on this node wait for it. Remove "
@@ -287,8 +304,7 @@ void ls_retry_await_files(struct ls_provider *p, int64_t seqno, struct ls_piece 
             (long long)seqno, err.text);
     do {
         ls_stall_note_error(p, seqno, LS_ER_CANT_OPEN_FILE, err.text);
-    } while (pause_after(p, 0) &&
-             ls_definitions_can_change(p->server.data_dir, note.data, note.len, &err) != LS_OK);
+    } while (pause_after(p, 0) && ls_retry_lacks_files(p, r, &err));
 }
 
 static void report_failure(const struct ls_retry *r)

@@ -18,6 +18,8 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+struct ls_ddl_run;
+struct ls_error;
 struct ls_provider;
 struct ls_remote_toi;
 
@@ -42,9 +44,11 @@ struct ls_retry {
 /* Before the first attempt of a node without patches, where a failed one makes a crash cost an SST.
  * Waits while the binary log's cache would lack disk space for the rows. */
 void ls_retry_await_space(struct ls_provider *p, const struct ls_retry *r);
-/* Before a TOI statement on such a node, which has no second attempt: the first takes a GTID. Waits
- * while the server could not write the files of the tables that the note names. */
-void ls_retry_await_files(struct ls_provider *p, int64_t seqno, struct ls_piece note);
+/* For a TOI statement on such a node, which has no second attempt: the first takes a GTID. Returns
+ * whether the server could not write the files of its tables now, and then sets `err`. */
+bool ls_retry_lacks_files(struct ls_provider *p, const struct ls_ddl_run *r, struct ls_error *err);
+/* Has an applier wait while that is so. */
+void ls_retry_await_files(struct ls_provider *p, const struct ls_ddl_run *r);
 
 /* Begins an attempt on this thread. */
 void ls_retry_begin(struct ls_retry *r);

@@ -3,7 +3,6 @@
 #include "plugin/provider/client/row_settings.h"
 
 #include "plugin/provider/client/changed_settings.h"
-#include "plugin/provider/client/writes.h"
 #include "plugin/provider/ddl/session_settings.h"
 #include "plugin/provider/mariadb/formats/rewrite.h"
 #include "plugin/provider/mariadb/hooks/failed_statement.h"
@@ -12,6 +11,7 @@
 #include "plugin/provider/mariadb/server/session/zone_name.h"
 #include "plugin/provider/order/trx.h"
 
+#include "certification/traits/traits.h"
 #include "plugin/binlog/ctas.h"
 #include "plugin/binlog/statement_time.h"
 #include "plugin/binlog/write.h"
@@ -162,23 +162,10 @@ void ls_row_settings_note(struct ls_trx *trx, const struct ls_table_traits *tabl
     }
 }
 
-static bool creates_table(const struct ls_trx *trx, const struct ls_writes *w)
+void ls_row_settings_note_creation(struct ls_trx *trx, const struct ls_table_traits *table)
 {
-    const struct ls_piece own = ls_ws_ordered_data(trx->builder);
-
-    return w->has_statements && ls_ctas_is_in(own.data, own.len);
-}
-
-void ls_row_settings_note_creation(struct ls_trx *trx, const struct ls_writes *w)
-{
-    const bool creates = creates_table(trx, w);
-
-    for (const struct ls_named_table *t = w->tables; creates && t != NULL; t = t->next) {
-        if (t->has_rows && is_computed(&t->traits)) {
-            if (!note_at(&trx->rows, 0)) {
-                note_unreadable(&trx->rows, &t->traits);
-            }
-        }
+    if (is_computed(table) && !note_at(&trx->rows, 0)) {
+        note_unreadable(&trx->rows, table);
     }
 }
 
@@ -246,12 +233,12 @@ static void copy_events(struct ls_provider *p, struct copy *c, struct ls_piece e
     rows->time_count = c->times; /* the others are of no statement */
 }
 
-enum ls_rc ls_row_settings_add(struct ls_provider *p, struct ls_trx *trx, const struct ls_writes *w)
+enum ls_rc ls_row_settings_add(struct ls_provider *p, struct ls_trx *trx, bool creates_table)
 {
     struct copy c = {.trx = trx, .rc = LS_OK};
     size_t size;
 
-    if (trx->rows.settings_count > 0 || creates_table(trx, w)) {
+    if (trx->rows.settings_count > 0 || creates_table) {
         void *events = ls_ws_take_ordered_data(trx->builder, &size);
 
         copy_events(p, &c, (struct ls_piece){events, size});

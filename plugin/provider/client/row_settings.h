@@ -5,19 +5,19 @@
 
 #include "wsrep/base/error.h"
 
+#include <stdbool.h>
+
 struct ls_provider;
 struct ls_table_traits;
 struct ls_trx;
-struct ls_writes;
 
 /* Notes the settings of the running statement, if the table that it writes needs them. */
 void ls_row_settings_note(struct ls_trx *trx, const struct ls_table_traits *table);
 /* Does that for a CREATE TABLE ... SELECT, which passes no key before its rows, and commits while
  * its settings are in force. */
-void ls_row_settings_note_creation(struct ls_trx *trx, const struct ls_writes *w);
+void ls_row_settings_note_creation(struct ls_trx *trx, const struct ls_table_traits *table);
 /* Puts the settings into the complete write-set. Call it before ls_cascade_times_add(), whose
  * offsets it moves. */
-enum ls_rc ls_row_settings_add(struct ls_provider *p, struct ls_trx *trx,
-                               const struct ls_writes *w);
+enum ls_rc ls_row_settings_add(struct ls_provider *p, struct ls_trx *trx, bool creates_table);
 
 #endif

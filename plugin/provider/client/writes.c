@@ -21,6 +21,7 @@
 #include "plugin/provider/transparent/client/unshared.h"
 
 #include "certification/order/repeat.h"
+#include "plugin/binlog/ctas.h"
 #include "plugin/binlog/row_changes.h"
 #include "wsrep/base/alloc.h"
 
@@ -195,6 +196,12 @@ static void read_statements(struct reading *r)
         r->writes->objections.difference = text;
     }
     r->writes->objections.definition = ls_generated_table_correct((void *)events.data, events.len);
+    r->writes->creates_table = ls_ctas_is_in(events.data, events.len);
+    for (const struct ls_named_table *t = r->writes->tables; t != NULL; t = t->next) {
+        if (r->writes->creates_table && t->has_rows) {
+            ls_row_settings_note_creation(r->trx, &t->traits);
+        }
+    }
 }
 
 /* Compares what it writes with what the other nodes may have written meanwhile. */
@@ -291,7 +298,6 @@ struct ls_writes ls_writes_read(struct ls_provider *p, struct ls_trx *trx, uint3
         read_statements(&r);
     }
     if (ls_server_has_tables()) {
-        ls_row_settings_note_creation(trx, &w);
         compare_with_others(p, &r);
         o->applier_fault = o->applier_fault != NULL ? o->applier_fault : find_unseen_difference(&r);
     }

@@ -40,6 +40,7 @@ struct ls_writes {
     struct ls_order order;
     struct ls_fill_set filled;
     bool has_statements; /* or anything else that is no row event */
+    bool creates_table;  /* it is a CREATE TABLE ... SELECT */
     bool has_cascades;   /* it may have; they have no events */
     bool needs_sync, changes_referenced, leaves_innodb, inserts_repeatable_ids;
 };

@@ -13,6 +13,8 @@
 #include "plugin/provider/mariadb/formats/summary.h"
 #include "plugin/provider/mariadb/hooks/exempt.h"
 #include "plugin/provider/mariadb/server/abi/server.h"
+#include "plugin/provider/mariadb/server/applier/apply_failure.h"
+#include "plugin/provider/mariadb/server/sql/guard_plugin.h"
 #include "plugin/provider/node/fatal.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/sql/statement.h"
@@ -259,8 +261,10 @@ void ls_remote_toi_end(struct ls_provider *p, struct ls_remote_toi *t, bool vote
     if (t->reveals) {
         ls_ignored_errors_restore();
     }
-    t->run.is_blind = t->watch.connection == NULL && !voted && e.error == 0 && !t->skipped &&
-                      ls_server_has_tables();
+    /* The audit interface reports also an error that the server hides. */
+    const bool had_no_error = ls_guard_plugin_is_running() && ls_apply_failure_error(0) == NULL;
+    t->run.is_blind = t->watch.connection == NULL && !had_no_error && !voted && e.error == 0 &&
+                      !t->skipped && ls_server_has_tables();
     e.incidental = ls_remote_toi_needs_vote(t, e.error);
     const enum ls_ddl_next next = ls_ddl_run_end(p, &t->run, &e);
     if (t->run.report == LS_DDL_REPORT_FAILED) {

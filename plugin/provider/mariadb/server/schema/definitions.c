@@ -14,7 +14,7 @@
 #include <string.h>
 
 #define FILE_NAME_SIZE 1024
-#define FILES_OF_DDL 16 /* that a statement opens at once, unless its table has many partitions */
+#define OPEN_FILES_MAX 16 /* of one statement, unless its table has many partitions */
 #define FILE_MAX ((size_t)64 << 20)
 
 /* The server stores a default as it prints it. */
@@ -124,18 +124,22 @@ static void probe_database(void *ctx, const char *schema, const char *table)
 }
 
 enum ls_rc ls_definitions_can_change(const char *data_dir, const void *note, size_t size,
-                                     struct ls_error *err)
+                                     const char *schema, struct ls_error *err)
 {
     struct probe p = {data_dir, LS_OK, err};
-    int fds[FILES_OF_DDL], count = 0;
+    int fds[OPEN_FILES_MAX], count = 0;
 
-    while (count < FILES_OF_DDL && (p.rc = ls_file_open_dir(data_dir, &fds[count], err)) == LS_OK) {
+    while (count < OPEN_FILES_MAX &&
+           (p.rc = ls_file_open_dir(data_dir, &fds[count], err)) == LS_OK) {
         count++;
     }
     while (count > 0) {
         ls_file_close(fds[--count]);
     }
     (void)ls_note_each(note, size, probe_database, &p);
+    if (schema[0] != '\0') {
+        probe_database(&p, schema, NULL);
+    }
     return p.rc;
 }
 

@@ -27,9 +27,10 @@ void ls_definitions_read(const char *data_dir, const void *note, size_t size,
  */
 int64_t ls_definitions_file_size(const char *data_dir, const char *schema, const char *table,
                                  const char *extension);
-/* Checks that the server could open some more files, and make them in the tables' databases. */
+/* Checks that the server could open some more files, and make them in the tables' databases and
+ * in `schema`, unless that is empty. */
 enum ls_rc ls_definitions_can_change(const char *data_dir, const void *note, size_t size,
-                                     struct ls_error *err);
+                                     const char *schema, struct ls_error *err);
 /* Never 0, unless they are not known. */
 uint64_t ls_definitions_fingerprint(const struct ls_definitions *d);
 

@@ -27,6 +27,11 @@ bool ls_guard_plugin_is_missing(void)
     return !atomic_load(&is_running) && atomic_load(&was_tried) && ls_guard_plugin_is_needed();
 }
 
+bool ls_guard_plugin_is_running(void)
+{
+    return atomic_load(&is_running);
+}
+
 void ls_guard_plugin_note(bool runs)
 {
     atomic_store(&is_running, runs);

@@ -10,6 +10,7 @@ bool ls_guard_plugin_is_needed(void);
 /* Whether it is needed, and passes no events after an attempt to load it. For any thread; takes no
  * lock. */
 bool ls_guard_plugin_is_missing(void);
+bool ls_guard_plugin_is_running(void);
 /* Notes that the plugin has started or ended. */
 void ls_guard_plugin_note(bool runs);
 
