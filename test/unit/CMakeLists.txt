@@ -136,6 +136,7 @@ ls_test(test_objects SOURCES provider/test_objects.c LINK ls_provider PkgConfig:
 ls_test(test_comparisons SOURCES provider/test_comparisons.c LINK ls_provider PkgConfig::CMOCKA)
 ls_test(test_head SOURCES sql/test_head.c LINK ls_sql PkgConfig::CMOCKA)
 ls_test(test_command SOURCES sql/test_command.c LINK ls_sql PkgConfig::CMOCKA)
+ls_test(test_assignments SOURCES sql/test_assignments.c LINK ls_sql PkgConfig::CMOCKA)
 ls_test(test_needs SOURCES sql/test_needs.c LINK ls_sql PkgConfig::CMOCKA)
 ls_test(test_passwords SOURCES sql/test_passwords.c LINK ls_sql PkgConfig::CMOCKA)
 ls_test(test_misread SOURCES sql/test_misread.c LINK ls_sql PkgConfig::CMOCKA)
