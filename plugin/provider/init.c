@@ -34,6 +34,7 @@
 #include "plugin/provider/mariadb/server/startup/local_settings.h"
 #include "plugin/provider/mariadb/server/transparent/id_step.h"
 #include "plugin/provider/node/node.h"
+#include "plugin/provider/node/shared_settings.h"
 #include "plugin/provider/node/source_start.h"
 #include "plugin/provider/node/stall.h"
 #include "plugin/provider/node/storage.h"
@@ -220,6 +221,9 @@ static enum ls_rc load_options(struct ls_provider *p, const struct wsrep_init_ar
 
     if (rc == LS_OK && !ls_restore_is_asked(args->options)) {
         rc = load_given(p, args->options != NULL ? args->options : "", err);
+        if (rc == LS_OK) {
+            ls_shared_settings_load(p);
+        }
     }
     if (rc == LS_OK) {
         ls_provider_options_get(p->options, out);
@@ -305,6 +309,7 @@ wsrep_status_t ls_init_provider(wsrep_t *self, const struct wsrep_init_args *arg
     ls_export_open(p);
     ls_rotation_open(p);
     ls_provider_options_set_hook(p->options, ls_set_option_hook, p);
+    ls_shared_settings_start(p);
     ls_status_socket_start();
     ls_excerpts_start(lockstep_variables_v1, ls_export_each_variable);
     return WSREP_OK;
@@ -318,6 +323,7 @@ void ls_init_free(wsrep_t *self)
         return; /* it is called twice (trap 1) */
     }
     self->ctx = NULL;
+    ls_shared_settings_stop();
     ls_outsiders_stop();
     ls_mirror_stop();
     ls_excerpts_stop();
