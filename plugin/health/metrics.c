@@ -112,6 +112,8 @@ static const struct row {
      "Local transactions that failed certification (error 1213)."},
     {"lockstep_local_bf_aborts_total", "counter", "wsrep_local_bf_aborts", NUMBER,
      "Local transactions BF-aborted by an applier."},
+    {"lockstep_deadlocks_total", "counter", "lockstep_deadlocks", NUMBER,
+     "Local transactions that lost a deadlock within this node (error 1213)."},
     {"lockstep_local_replays_total", "counter", "wsrep_local_replays", NUMBER,
      "Local transactions replayed after a BF abort."},
     {"lockstep_causal_reads_total", "counter", "wsrep_causal_reads", NUMBER,
@@ -394,7 +396,8 @@ static void put_conflicts(FILE *f, const struct ls_health_sample *s)
 
     if (json_object_size(tables) > 0) {
         head(f, "lockstep_conflicts_total", "counter",
-             "Local transactions that failed certification or were BF-aborted, by table.");
+             "Local transactions that failed certification, were BF-aborted or lost a deadlock, by "
+             "table.");
     }
     json_object_foreach(tables, name, n)
     {

@@ -49,14 +49,24 @@ static bool skip(struct text *t, const char *prefix)
     return true;
 }
 
-bool reader_asks_for_proxy(void *connection, char *addresses, size_t size)
+static struct text statement_of(void *connection)
 {
     const struct text *(*query)(void *thd) = NULL;
 
-    if (!find(SYMBOL_QUERY, (void *)&query)) {
-        return false;
-    }
-    struct text rest = *query(connection);
+    return find(SYMBOL_QUERY, (void *)&query) ? *query(connection) : (struct text){"", 0};
+}
+
+bool reader_begins_with(void *connection, const char *comment)
+{
+    struct text statement = statement_of(connection);
+
+    return skip(&statement, comment);
+}
+
+bool reader_asks_for_proxy(void *connection, char *addresses, size_t size)
+{
+    struct text rest = statement_of(connection);
+
     if (!skip(&rest, LS_HEALTH_PROXY_COMMENT)) {
         return false;
     }
@@ -71,15 +81,24 @@ bool reader_asks_for_proxy(void *connection, char *addresses, size_t size)
 
 /* Asks for no privilege, and learns which ones the account has. A check of PROCESS itself would
  * count each reader without it in Access_denied_errors. */
-bool reader_may_see_names(void *connection)
+static bool has_privilege(void *connection, uint64_t privilege)
 {
     bool (*denies)(void *thd, uint64_t wanted, const char *schema, uint64_t *granted, void *cache,
                    bool needs_no_schema, bool no_error) = NULL;
     uint64_t granted = 0;
 
     return find(SYMBOL_CHECK_ACCESS, (void *)&denies) &&
-           !denies(connection, 0, NULL, &granted, NULL, true, true) &&
-           (granted & LS_PROCESS_ACL) != 0;
+           !denies(connection, 0, NULL, &granted, NULL, true, true) && (granted & privilege) != 0;
+}
+
+bool reader_may_see_names(void *connection)
+{
+    return has_privilege(connection, LS_PROCESS_ACL);
+}
+
+bool reader_may_see_log(void *connection)
+{
+    return has_privilege(connection, LS_SUPER_ACL);
 }
 
 int lockstep_hides_names_v1(void)

@@ -13,6 +13,9 @@ bool reader_shows_status(void *connection);
 /* Whether its statement begins with LS_HEALTH_PROXY_COMMENT. If so, `addresses` gets those of the
  * next comment, or "". */
 bool reader_asks_for_proxy(void *connection, char *addresses, size_t size);
+bool reader_begins_with(void *connection, const char *comment);
+/* Whether it has the SUPER privilege. */
+bool reader_may_see_log(void *connection);
 /* Whether it has the PROCESS privilege; false also if the server cannot be asked. */
 bool reader_may_see_names(void *connection);
 

@@ -8,6 +8,7 @@
 
 #include "plugin/health/token.h"
 #include "plugin/problems/public.h"
+#include "plugin/records/activity.h"
 #include "wsrep/base/disabled.h"
 
 #include <dlfcn.h>
@@ -29,7 +30,7 @@ char *thd_strdup(MYSQL_THD thd, const char *text);
 void my_printf_error(unsigned number, const char *format, unsigned long flags, ...);
 
 #define NAME_SIZE 128
-#define ROWS_MAX (2 * LOCKSTEP_STATUS_VARS + 3 * LOCKSTEP_ROWS_MAX)
+#define ROWS_MAX (2 * LOCKSTEP_STATUS_VARS + 3 * LOCKSTEP_ROWS_MAX + LS_LOG_ROWS_MAX)
 
 /* The rows that one statement shows. They and their texts are in the statement's memory. */
 struct list {
@@ -54,12 +55,19 @@ static void add_list_row(void *ctx, const char *name, const char *value)
 }
 
 /* The long lists would flood SHOW STATUS, and monitors that collect the global status would store
- * key values. So they appear only in a query of SESSION_STATUS. */
+ * key values. So they appear only in a query of SESSION_STATUS. The activity takes time, and the
+ * log may have rows, so a query must ask for those. */
 static void add_long_lists(struct list *l)
 {
-    status_each_row(LOCKSTEP_ROWS_EVENTS, add_list_row, l);
-    status_each_row(l->shows_names ? LOCKSTEP_ROWS_CONFLICT_KEYS : LOCKSTEP_ROWS_CONFLICTS,
-                    add_list_row, l);
+    if (l->shows_names && reader_begins_with(l->thd, LS_ACTIVITY_COMMENT)) {
+        status_each_row(LOCKSTEP_ROWS_ACTIVITY, add_list_row, l);
+    } else if (reader_begins_with(l->thd, LS_LOG_COMMENT) && reader_may_see_log(l->thd)) {
+        status_each_row(LOCKSTEP_ROWS_LOG, add_list_row, l);
+    } else {
+        status_each_row(LOCKSTEP_ROWS_EVENTS, add_list_row, l);
+        status_each_row(l->shows_names ? LOCKSTEP_ROWS_CONFLICT_KEYS : LOCKSTEP_ROWS_CONFLICTS,
+                        add_list_row, l);
+    }
 }
 
 /* The server may load the provider later than the plugin, or change it: looked for each time. */

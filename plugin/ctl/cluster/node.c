@@ -268,7 +268,8 @@ bool ls_ctl_refresh(struct ls_ctl_node *n)
     /* Not GLOBAL: these variables are the same, and nothing is added up over all connections. */
     if (!read_pairs(n, &n->status,
                     "SHOW STATUS WHERE Variable_name LIKE 'wsrep\\_%' OR "
-                    "Variable_name LIKE 'lockstep\\_%'")) {
+                    "Variable_name LIKE 'lockstep\\_%' OR Variable_name = "
+                    "'Innodb_row_lock_current_waits'")) {
         return false;
     }
     n->asked_ms = asked_ms;

@@ -30,7 +30,7 @@ static bool is_supervised(void)
     return ls_setup_options.start_command == NULL && ls_supervisor() != NULL;
 }
 
-static char *log_file(const char *unit)
+char *ls_setup_log_file(const char *unit)
 {
     return ls_ctl_format("/var/log/lockstep-%s.log", unit);
 }
@@ -38,7 +38,7 @@ static char *log_file(const char *unit)
 char *ls_setup_log_advice(const char *unit)
 {
     LS_AUTO char *own = strcmp(unit, "mariadb") == 0 ? ls_ctl_server_setting("log-error") : NULL;
-    LS_AUTO char *file = log_file(unit);
+    LS_AUTO char *file = ls_setup_log_file(unit);
 
     if (own != NULL) {
         return ls_ctl_format("Read the error log %s", own);
@@ -68,7 +68,7 @@ enum ls_rc ls_setup_start(struct ls_setup_start *s, const char *unit, const char
     enum ls_rc rc = LS_OK;
 
     *s = (struct ls_setup_start){.unit = unit};
-    LS_AUTO char *log = is_supervised() ? ls_ctl_format("/dev/null") : log_file(unit);
+    LS_AUTO char *log = is_supervised() ? ls_ctl_format("/dev/null") : ls_setup_log_file(unit);
     if (ls_setup_options.start_command != NULL) {
         argv = by_shell;
     } else if (is_supervised()) {

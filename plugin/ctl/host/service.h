@@ -20,6 +20,8 @@ enum ls_rc ls_setup_start(struct ls_setup_start *s, const char *unit, const char
                           const char *dir, struct ls_error *err);
 /* An error once the start has failed. */
 enum ls_rc ls_setup_start_check(struct ls_setup_start *s, struct ls_error *err);
+/* The file for the output of a unit's program that nothing supervises, for free(). */
+char *ls_setup_log_file(const char *unit);
 /* How to read the log of that unit's program, for free(). */
 char *ls_setup_log_advice(const char *unit);
 

@@ -98,6 +98,19 @@ void ls_held_tables_add(enum ls_holding how, unsigned long long query_id, const 
     ls_mutex_unlock(&lock);
 }
 
+void ls_held_tables_each(void (*fn)(void *ctx, unsigned long holder, const char *db,
+                                    const char *table),
+                         void *ctx)
+{
+    ls_mutex_lock(&lock);
+    for (const struct holder *h = holders; h != NULL; h = h->next) {
+        for (const struct table *t = h->tables; t != NULL; t = t->next) {
+            fn(ctx, h->connection_id, t->db, t->name);
+        }
+    }
+    ls_mutex_unlock(&lock);
+}
+
 void ls_held_tables_forget(unsigned long connection_id)
 {
     if (!atomic_load(&has_holders)) {

@@ -9,7 +9,7 @@
  * A CREATE TABLE ... SELECT has such keys for the tables that it reads. So it fails certification
  * where an earlier write would abort it, and need not be replayed.
  *
- * All functions but the last are about this thread's connection. */
+ * All functions but the last two are about this thread's connection. */
 #ifndef LS_PROVIDER_CLIENT_HELD_TABLES_H
 #define LS_PROVIDER_CLIENT_HELD_TABLES_H
 
@@ -31,6 +31,10 @@ void ls_held_tables_add_keys(struct ls_trx *trx);
 /* Whether the write-set names one of them, or excludes its database or the whole server. */
 bool ls_held_tables_are_needed_by(const struct ls_ws_view *view);
 
+/* On any thread. fn must not call into this module. */
+void ls_held_tables_each(void (*fn)(void *ctx, unsigned long holder, const char *db,
+                                    const char *table),
+                         void *ctx);
 /* On any thread, when that connection has ended. */
 void ls_held_tables_forget(unsigned long connection_id);
 

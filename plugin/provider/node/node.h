@@ -34,6 +34,7 @@
  *   ls-jobs        saves the status of jobs (stats/jobs.h)
  *   ls-excerpt     finds the variables that show this node's problems (stats/excerpts.h)
  *   ls-status      serves the status socket, if the server has a socket file (stats/socket.h)
+ *   ls-activity    serves the activity socket, likewise
  *
  * From their first use on:
  *   ls-log-write   writes a large entry (gcomm/log/large.h)

@@ -352,6 +352,19 @@ uint32_t ls_trx_count(struct ls_trx_table *t)
     return atomic_load(&t->count);
 }
 
+void ls_trx_each(struct ls_trx_table *t, void (*fn)(struct ls_trx *trx, void *arg), void *arg)
+{
+    for (struct ls_trx_shard *s = t->shards; s < t->shards + LS_TRX_SHARDS; s++) {
+        ls_mutex_lock(&s->lock);
+        for (size_t i = 0; i < LS_TRX_BUCKETS; i++) {
+            for (struct ls_trx *trx = s->buckets[i]; trx != NULL; trx = trx->hash_next) {
+                fn(trx, arg);
+            }
+        }
+        ls_mutex_unlock(&s->lock);
+    }
+}
+
 bool ls_trx_with(struct ls_trx_table *t, uint64_t id, void (*fn)(struct ls_trx *trx, void *arg),
                  void *arg)
 {

@@ -226,6 +226,8 @@ struct ls_trx *ls_trx_create(struct ls_trx_table *t, uint64_t id);
 /* Frees it. */
 void ls_trx_remove(struct ls_trx_table *t, struct ls_trx *trx);
 uint32_t ls_trx_count(struct ls_trx_table *t);
+/* Runs fn on each transaction, under its shard's lock. */
+void ls_trx_each(struct ls_trx_table *t, void (*fn)(struct ls_trx *trx, void *arg), void *arg);
 /* Runs fn on the transaction with this id under the shard's lock, so that it cannot be removed
  * meanwhile. False when there is none. */
 bool ls_trx_with(struct ls_trx_table *t, uint64_t id, void (*fn)(struct ls_trx *trx, void *arg),

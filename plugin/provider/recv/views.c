@@ -18,6 +18,7 @@
 #include "plugin/provider/mariadb/server/session/ready.h"
 #include "plugin/provider/node/binlog.h"
 #include "plugin/provider/node/fatal.h"
+#include "plugin/provider/node/inspection.h"
 #include "plugin/provider/node/ist.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/replica.h"
@@ -334,6 +335,7 @@ void ls_views_connected(struct ls_provider *p, void *recv_ctx, struct ls_item *i
 {
     const struct ls_join *join = item->join;
 
+    ls_inspection_allow(true);
     ls_apply_wait(p, recv_ctx, item->seqno, -1);
     if (atomic_load(&p->state.inconsistent)) {
         return;
@@ -645,6 +647,7 @@ void ls_views_final(struct ls_provider *p, void *recv_ctx, struct ls_item *item)
         drain_for_final(p, recv_ctx, p->recv->left_at > 0 ? p->recv->left_at - 1 : item->seqno);
     }
     ls_source_start_halt();
+    ls_inspection_allow(false);
     ls_compare_halt(p);
     ls_surveys_halt(p);
     ls_builds_halt(p);

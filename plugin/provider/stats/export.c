@@ -3,12 +3,15 @@
 
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/proxy_clients.h"
+#include "plugin/provider/stats/commit_steps.h"
 #include "plugin/provider/stats/conflicts.h"
 #include "plugin/provider/stats/events.h"
 #include "plugin/provider/stats/excerpts.h"
 #include "plugin/provider/stats/jobs.h"
 #include "plugin/provider/stats/members.h"
+#include "plugin/provider/stats/metadata_waits.h"
 #include "plugin/provider/stats/proxy_checks.h"
+#include "plugin/provider/stats/recent_log.h"
 #include "plugin/provider/stats/rows.h"
 #include "plugin/provider/stats/trust.h"
 #include "plugin/provider/stats/variables.h"
@@ -16,11 +19,15 @@
 
 #include "wsrep/base/assert.h"
 #include "wsrep/base/text.h"
+#include "wsrep/os/clock.h"
 
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+
+#define SAMPLING_US 500000
+#define SAMPLE_US 2000
 
 /* The server loads one provider at a time. */
 static ls_mutex gate = LS_MUTEX_STATIC;
@@ -155,7 +162,36 @@ static void add_rows(struct ls_provider *p, enum lockstep_rows which, struct ls_
         rows->prefix = "event_row";
         ls_event_rows_add(p, rows);
         break;
+    case LOCKSTEP_ROWS_LOG:
+        rows->prefix = "log_row";
+        ls_recent_log_add_rows(rows);
+        break;
+    case LOCKSTEP_ROWS_ACTIVITY:
+        break;
     }
+}
+
+/* Other readers of the status, such as the health checks, get the gate between two samples. */
+static int export_activity(struct ls_status_rows *rows)
+{
+    struct ls_commit_steps steps = {0};
+
+    for (const int64_t end_us = ls_clock_us() + SAMPLING_US; steps.last_us < end_us;) {
+        ls_thread_sleep(SAMPLE_US);
+        ls_mutex_lock(&gate);
+        const bool open = in_use != NULL;
+        if (open) {
+            ls_commit_steps_sample(in_use, &steps);
+        }
+        ls_mutex_unlock(&gate);
+        if (!open) {
+            return -1;
+        }
+    }
+    rows->prefix = "activity_row";
+    ls_commit_steps_add_row(&steps, rows);
+    ls_metadata_waits_add_rows(rows);
+    return 0;
 }
 
 int lockstep_rows_v1(enum lockstep_rows which,
@@ -163,6 +199,9 @@ int lockstep_rows_v1(enum lockstep_rows which,
 {
     struct ls_status_rows rows = {.fn = fn, .ctx = ctx};
 
+    if (which == LOCKSTEP_ROWS_ACTIVITY) {
+        return export_activity(&rows);
+    }
     ls_mutex_lock(&gate);
     bool open = in_use != NULL;
     if (open) {

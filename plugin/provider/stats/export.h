@@ -45,6 +45,8 @@ enum lockstep_rows {
     LOCKSTEP_ROWS_CONFLICTS = 2,     /* without key values */
     LOCKSTEP_ROWS_CONFLICT_KEYS = 3, /* the same with them, for a reader with the privilege */
     LOCKSTEP_ROWS_EVENTS = 4,
+    LOCKSTEP_ROWS_ACTIVITY = 5, /* commit_steps.h and metadata_waits.h; it takes half a second */
+    LOCKSTEP_ROWS_LOG = 6,      /* recent_log.h */
 };
 #define LOCKSTEP_ROWS_MAX 100 /* of one list */
 

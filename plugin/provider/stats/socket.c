@@ -1,11 +1,15 @@
-/* Answers each connection to the status socket with the exported status. */
+/* Answers each connection to the status socket with the exported status. The activity socket has a
+ * thread of its own, because its answer can wait for the server. */
 #include "plugin/provider/stats/socket.h"
 
 #include "plugin/provider/mariadb/server/abi/symbols.h"
 #include "plugin/provider/mariadb/server/durability/recover.h"
+#include "plugin/provider/stats/activity.h"
 #include "plugin/provider/stats/early_health.h"
 #include "plugin/provider/stats/export.h"
+#include "plugin/records/activity.h"
 
+#include "wsrep/base/alloc.h"
 #include "wsrep/base/logger.h"
 #include "wsrep/base/status_socket.h"
 #include "wsrep/base/text.h"
@@ -25,15 +29,15 @@
 #define RETRY_US 10000
 #define SLOW_START_US 900000 /* a quicker start needs no health endpoint */
 
-/* The server loads one provider at a time. */
-static struct {
+struct server {
+    void (*write)(FILE *out);
     char path[256];
     ls_thread thread;
     bool started;
     atomic_bool stopping;
     int fd; /* the thread replaces it under the lock */
     ls_mutex lock;
-} server = {.lock = LS_MUTEX_STATIC};
+};
 
 static void put(FILE *out, const char *prefix, const char *name, const char *value)
 {
@@ -63,8 +67,9 @@ static void put_own(void *out, const char *name, const char *value)
     }
 }
 
-static void put_all(FILE *out, struct lockstep_status *status)
+static void write_status(FILE *out)
 {
+    struct lockstep_status *status = ls_alloc_raw(sizeof(*status));
     const lockstep_status_fn parts[] = {lockstep_status_v1, lockstep_more_status_v1};
 
     fputs(LS_STATUS_SOCKET_FIRST_LINE, out);
@@ -79,52 +84,61 @@ static void put_all(FILE *out, struct lockstep_status *status)
     (void)lockstep_variables_v1(put_wsrep, out);
     (void)lockstep_rows_v1(LOCKSTEP_ROWS_MEMBERS, put_own, out);
     fputc('\n', out);
+    free(status);
 }
 
-static void answer(int connection)
+/* The server loads one provider at a time. */
+static struct server status_server = {.write = write_status, .lock = LS_MUTEX_STATIC},
+                     activity_server = {.write = ls_activity_write, .lock = LS_MUTEX_STATIC};
+
+static void answer(const struct server *s, int connection)
 {
-    struct lockstep_status *status = malloc(sizeof(*status));
     char *text = NULL;
     size_t size = 0;
-    FILE *out = status != NULL ? open_memstream(&text, &size) : NULL;
+    FILE *out = open_memstream(&text, &size);
 
     if (out != NULL) {
-        put_all(out, status);
+        s->write(out);
         size = fclose(out) == 0 ? size : 0;
     }
     ls_unix_answer(connection, text, size, SEND_US);
     free(text);
-    free(status);
 }
 
 /* An SST script empties the data directory, which is where some distributions keep the socket. */
-static void restore_file(void)
+static void restore_file(struct server *s)
 {
     int fd;
 
-    if (!ls_file_exists(server.path) && ls_unix_listen(server.path, &fd, NULL) == LS_OK) {
-        ls_mutex_lock(&server.lock);
-        ls_listen_close(server.fd);
-        server.fd = fd;
-        ls_mutex_unlock(&server.lock);
+    if (!ls_file_exists(s->path) && ls_unix_listen(s->path, &fd, NULL) == LS_OK) {
+        ls_mutex_lock(&s->lock);
+        ls_listen_close(s->fd);
+        s->fd = fd;
+        ls_mutex_unlock(&s->lock);
     }
 }
 
-static void *serve(void *arg)
+static void serve_once(struct server *s)
 {
+    int64_t before_us = ls_clock_us();
+    int connection = ls_listen_accept(s->fd, CHECK_MS);
+
+    if (connection >= 0) {
+        answer(s, connection);
+    } else if (ls_clock_us() - before_us >= RETRY_US) {
+        restore_file(s);
+    } else if (!atomic_load(&s->stopping)) {
+        ls_thread_sleep(RETRY_US); /* no descriptor is free */
+    }
+}
+
+static void *serve_status(void *arg)
+{
+    struct server *s = arg;
     int64_t begun_us = ls_clock_us();
 
-    while (!atomic_load(&server.stopping)) {
-        int64_t before_us = ls_clock_us();
-        int connection = ls_listen_accept(server.fd, CHECK_MS);
-
-        if (connection >= 0) {
-            answer(connection);
-        } else if (ls_clock_us() - before_us >= RETRY_US) {
-            restore_file();
-        } else if (!atomic_load(&server.stopping)) {
-            ls_thread_sleep(RETRY_US); /* no descriptor is free */
-        }
+    while (!atomic_load(&s->stopping)) {
+        serve_once(s);
         if (ls_clock_us() - begun_us >= SLOW_START_US) {
             ls_early_health_follow(ls_recover_server_is_starting());
         }
@@ -133,40 +147,70 @@ static void *serve(void *arg)
     return NULL;
 }
 
+static void *serve_activity(void *arg)
+{
+    struct server *s = arg;
+
+    while (!atomic_load(&s->stopping)) {
+        serve_once(s);
+    }
+    return NULL;
+}
+
+static bool open_socket(struct server *s, const char *socket, const char *suffix,
+                        struct ls_error *err)
+{
+    snprintf(s->path, sizeof(s->path), "%.200s%s", socket, suffix);
+    atomic_store(&s->stopping, false);
+    return ls_unix_listen(s->path, &s->fd, err) == LS_OK;
+}
+
+static void note_start(struct server *s, bool started)
+{
+    s->started = started;
+    if (!started) {
+        ls_listen_close(s->fd);
+    }
+}
+
 void ls_status_socket_start(void)
 {
     const char *socket = ls_symbols.socket_path != NULL ? *ls_symbols.socket_path : NULL;
     struct ls_error err = {.text = "cannot start a thread"};
+    struct server *s = &status_server, *a = &activity_server;
 
-    if (server.started || socket == NULL || socket[0] == '\0' || socket[0] == '@') {
+    if (s->started || socket == NULL || socket[0] == '\0' || socket[0] == '@') {
         return; /* no server, or one whose socket is no file */
     }
-    snprintf(server.path, sizeof(server.path), "%.200s" LS_STATUS_SOCKET_SUFFIX, socket);
-    atomic_store(&server.stopping, false);
-    if (ls_unix_listen(server.path, &server.fd, &err) == LS_OK) {
-        server.started = ls_thread_start(&server.thread, "ls-status", serve, NULL);
-        if (!server.started) {
-            ls_listen_close(server.fd);
-        }
+    if (open_socket(s, socket, LS_STATUS_SOCKET_SUFFIX, &err)) {
+        note_start(s, ls_thread_start(&s->thread, "ls-status", serve_status, s));
     }
-    if (!server.started) {
+    if (!s->started) {
         ls_info("There is no status socket: %s. lockstepctl and lockstep-health cannot show this "
                 "node until it takes SQL",
                 err.text);
+    } else if (open_socket(a, socket, LS_ACTIVITY_SOCKET_SUFFIX, NULL)) {
+        note_start(a, ls_thread_start(&a->thread, "ls-activity", serve_activity, a));
     }
+}
+
+static void stop(struct server *s)
+{
+    if (!s->started) {
+        return;
+    }
+    atomic_store(&s->stopping, true);
+    ls_mutex_lock(&s->lock);
+    ls_listen_break(s->fd); /* ends the wait for a connection */
+    ls_mutex_unlock(&s->lock);
+    ls_thread_join(s->thread);
+    (void)ls_file_unlink(s->path, NULL);
+    ls_listen_close(s->fd);
+    s->started = false;
 }
 
 void ls_status_socket_stop(void)
 {
-    if (!server.started) {
-        return;
-    }
-    atomic_store(&server.stopping, true);
-    ls_mutex_lock(&server.lock);
-    ls_listen_break(server.fd); /* ends the wait for a connection */
-    ls_mutex_unlock(&server.lock);
-    ls_thread_join(server.thread);
-    (void)ls_file_unlink(server.path, NULL);
-    ls_listen_close(server.fd);
-    server.started = false;
+    stop(&activity_server);
+    stop(&status_server);
 }

@@ -326,12 +326,38 @@ static void print_overview(const json_t *o)
     }
 }
 
+/* A wait for a row lock is no fault of the cluster, so no problem names it. */
+static void print_waits(const struct ls_ctl_cluster *c)
+{
+    bool is_held_up = false;
+
+    LS_EACH_NODE (n, c) {
+        const int64_t waits = ls_ctl_status_number(n, "innodb_row_lock_current_waits", 0);
+
+        if (n->mysql != NULL && waits > 0) {
+            ls_ctl_say(LS_CTL_PLAIN,
+                       "%" PRId64 " %s on %s: 'lockstepctl diagnose' names the holder.", waits,
+                       waits == 1 ? "client waits for a row lock" : "clients wait for row locks",
+                       n->name);
+        }
+        is_held_up |=
+            ls_ctl_has_status(n) && (ls_ctl_status(n, "lockstep_apply_wait")[0] != '\0' ||
+                                     ls_ctl_status(n, "lockstep_commit_wait")[0] != '\0' ||
+                                     ls_ctl_status(n, "lockstep_flow_control_by")[0] != '\0' ||
+                                     ls_ctl_status_is(n, "lockstep_refused_full", "ON"));
+    }
+    if (is_held_up) {
+        ls_ctl_say(LS_CTL_PLAIN, "'lockstepctl diagnose' shows what the nodes wait for.");
+    }
+}
+
 static bool show(const struct ls_ctl_cluster *c)
 {
     json_t *o = ls_ctl_overview(c);
     bool healthy = ls_ctl_json_true(o, "healthy");
 
     print_overview(o);
+    print_waits(c);
     ls_ctl_print_json(o);
     return healthy;
 }

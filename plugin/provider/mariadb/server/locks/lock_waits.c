@@ -93,6 +93,38 @@ bool ls_lock_waits_holder(void *waiter, unsigned long *holder_id)
     return search(waiter, NULL, holder_id);
 }
 
+struct holders {
+    unsigned long *ids;
+    size_t count, room;
+};
+
+/* The server shows all edges of a connection before it follows one. */
+static bool collect_edge(struct visitor *v, void *context)
+{
+    struct holders *h = v->ctx;
+
+    if (v->depth >= BLOCKER_DEPTH || h->count == h->room) {
+        return true;
+    }
+    h->ids[h->count++] = ls_symbols.thread_id((char *)context - v->context_offset);
+    return false;
+}
+
+size_t ls_lock_waits_holders(void *waiter, unsigned long *ids, size_t room)
+{
+    static const struct visitor_calls calls = {enter_node, leave_node, collect_edge};
+    struct holders h = {.room = room};
+
+    h.ids = ids;
+    if (ls_lock_waits_known()) {
+        char *context = ls_symbols.lock_context(waiter);
+        struct visitor v = {.calls = &calls, .context_offset = context - (char *)waiter, .ctx = &h};
+
+        ls_symbols.visit_waits(context, &v);
+    }
+    return h.count;
+}
+
 /* The server holds the latch of the lock that the blocker awaits, so that wait cannot be replaced
  * by another. A lock context begins with its MDL_wait. */
 static bool break_edge(struct visitor *v, void *context)

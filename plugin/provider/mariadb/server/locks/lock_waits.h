@@ -3,6 +3,7 @@
 #define LS_PROVIDER_MARIADB_SERVER_LOCKS_LOCK_WAITS_H
 
 #include <stdbool.h>
+#include <stddef.h>
 
 /* Whether this server's graph can be read. If not, the calls below find no wait. */
 bool ls_lock_waits_known(void);
@@ -15,6 +16,9 @@ bool ls_lock_waits_for(void *waiter, void *holder);
 /* Whether `waiter` waits for a metadata lock. *holder_id is then the CONNECTION_ID() of one that
  * is in its way; 0 is a thread of the server itself. */
 bool ls_lock_waits_holder(void *waiter, unsigned long *holder_id);
+/* Gets the ids of up to `room` connections that are directly in its way, and returns their number.
+ */
+size_t ls_lock_waits_holders(void *waiter, unsigned long *ids, size_t room);
 
 /* `blocker` is a client's connection that is in the way of the waiter. It waits for `holder`,
  * directly or through other connections. */
