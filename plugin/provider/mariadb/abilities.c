@@ -11,6 +11,7 @@
 #include "plugin/sql/needs.h"
 #include "plugin/sql/statement.h"
 
+#include <stdatomic.h>
 #include <stdlib.h>
 
 static unsigned ability_if(bool has, enum ls_ability ability)
@@ -18,20 +19,39 @@ static unsigned ability_if(bool has, enum ls_ability ability)
     return has ? (unsigned)ability : 0;
 }
 
+/* Each key of a transaction asks, and finding a hook takes a lock. These hooks stay once they are
+ * installed, so only the missing ones are looked up again. */
+static unsigned abilities_of_hooks(void)
+{
+    static const struct {
+        enum ls_ability ability;
+        const char *hook, *second_hook;
+    } needs[] = {
+        {LS_CAN_CREATE_CACHED_SEQUENCE, "sequence-ddl", NULL},
+        {LS_CAN_SHARE_IDS, "generated-ids", NULL},
+        {LS_CAN_SHARE_LOCKS, "named-locks", NULL},
+        {LS_CAN_SHARE_SEQUENCES, "sequence-values", NULL},
+        {LS_CAN_SHARE_EVENTS, "event-job", NULL},
+        {LS_CAN_CONVERT_ENGINES, "create-table", "alter-table"},
+    };
+    static atomic_uint found;
+
+    for (size_t i = 0; i < sizeof(needs) / sizeof(needs[0]); i++) {
+        if ((atomic_load(&found) & needs[i].ability) == 0 && ls_hooks_have(needs[i].hook) &&
+            (needs[i].second_hook == NULL || ls_hooks_have(needs[i].second_hook))) {
+            atomic_fetch_or(&found, needs[i].ability);
+        }
+    }
+    return atomic_load(&found);
+}
+
 unsigned ls_abilities_of_server(void)
 {
-    return ability_if(ls_hooks_have("sequence-ddl"), LS_CAN_CREATE_CACHED_SEQUENCE) |
-           ability_if(ls_exempt_can_grant_proxy(), LS_CAN_GRANT_PROXY) |
+    return abilities_of_hooks() | ability_if(ls_exempt_can_grant_proxy(), LS_CAN_GRANT_PROXY) |
            ability_if(ls_exempt_can_trust(), LS_CAN_TRUST_FUNCTION) |
            ability_if(ls_own_session_known(), LS_CAN_COMPARE_TABLE) |
            ability_if(ls_session_has_collations() || ls_symbols.collation_name != NULL,
-                      LS_CAN_FOLLOW_COLLATIONS) |
-           ability_if(ls_hooks_have("generated-ids"), LS_CAN_SHARE_IDS) |
-           ability_if(ls_hooks_have("named-locks"), LS_CAN_SHARE_LOCKS) |
-           ability_if(ls_hooks_have("sequence-values"), LS_CAN_SHARE_SEQUENCES) |
-           ability_if(ls_hooks_have("event-job"), LS_CAN_SHARE_EVENTS) |
-           ability_if(ls_hooks_have("create-table") && ls_hooks_have("alter-table"),
-                      LS_CAN_CONVERT_ENGINES);
+                      LS_CAN_FOLLOW_COLLATIONS);
 }
 
 static bool takes_default_collations(const struct ls_rewrite_query *q)
