@@ -22,16 +22,20 @@ void engine_applier_wait_destroy(struct ls_engine *e)
  * INT64_MAX: there is no other. */
 static int64_t applied_by_all(struct ls_engine *e)
 {
-    struct ls_core_status st;
+    struct ls_core_status st = {0};
     int64_t all = INT64_MAX;
 
-    ls_core_get_status(e->core, &st);
     for (size_t i = 0; i < e->peer_count; i++) {
         const struct engine_peer *p = &e->peers[i];
-        const struct ls_member *m = ls_config_find(st.config, &p->id);
 
-        if (m != NULL && !m->no_data && !m->replica && m->state == LS_NODE_SYNCED &&
-            !p->has_no_readers && p->applied < all) {
+        if (p->has_no_readers || p->applied >= all) {
+            continue;
+        }
+        if (st.config == NULL) { /* most turns need none, and it is not cheap */
+            ls_core_get_status(e->core, &st);
+        }
+        const struct ls_member *m = ls_config_find(st.config, &p->id);
+        if (m != NULL && !m->no_data && !m->replica && m->state == LS_NODE_SYNCED) {
             all = p->applied;
         }
     }

@@ -5,6 +5,7 @@
 #include "plugin/provider/mariadb/hooks/failed_statement.h"
 #include "plugin/provider/mariadb/hooks/hooks.h"
 #include "plugin/provider/mariadb/hooks/read_lock.h"
+#include "plugin/provider/mariadb/hooks/read_session.h"
 #include "plugin/provider/mariadb/server/abi/layouts.h"
 #include "plugin/provider/mariadb/server/abi/mirror.h"
 #include "plugin/provider/mariadb/server/abi/server.h"
@@ -83,6 +84,8 @@ static void note_read(void *p)
     }
 }
 
+static const struct ls_read_watcher stale_reads = {ls_read_session_has_waited, note_read};
+
 void ls_node_storage_up(struct ls_provider *p)
 {
     const bool is_first = !atomic_load(&p->state.storage_up);
@@ -97,7 +100,7 @@ void ls_node_storage_up(struct ls_provider *p)
         ls_node_binlog_open(p);
         check_binlog_lead(p);
         ls_read_lock_watch(sync_for_snapshot, p);
-        ls_client_reads_watch(note_read, p);
+        ls_client_reads_watch(&stale_reads, p);
         ls_fulltext_open(ls_saved_state_dir(p->data.saved));
         ls_source_start_storage_up();
         /* Without the mark, an SST leaves those files to the operator. */

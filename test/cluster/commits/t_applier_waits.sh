@@ -1,5 +1,5 @@
-# At innodb_flush_log_at_trx_commit=1, an OK waits only for the appliers of nodes on which clients read. Monitoring and inserts do not
-# count.
+# At innodb_flush_log_at_trx_commit=1, an OK waits only for the appliers of nodes on which clients read. Monitoring, inserts and statements
+# that have waited by wsrep_sync_wait do not count.
 # shellcheck shell=bash source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
 # shellcheck source=scripts/lib/session.sh
@@ -36,10 +36,13 @@ must sql 1 "SELECT * FROM t.k"
 must sql 2 "SHOW GLOBAL STATUS; SELECT 1; SELECT * FROM mysql.wsrep_cluster_members; SELECT * FROM information_schema.TABLES;
     BEGIN; INSERT INTO t.k VALUES (); COMMIT" >/dev/null
 expect "no commit waits for a node that is monitored and takes inserts" commits_wait no
+must sql 2 "SET wsrep_sync_wait = 1; SELECT * FROM t.k; BEGIN; DELETE FROM t.k WHERE id = 0; COMMIT;
+    SET wsrep_sync_wait = 3; DELETE FROM t.k WHERE id = 0" >/dev/null
+expect "nor for one whose reads wait themselves" commits_wait no
 must sql 2 "SELECT * FROM t.k" >/dev/null
-expect "after a query there, each does" commits_wait yes
+expect "after any other query there, each does" commits_wait yes
 restart
 expect "a restart ends that" commits_wait no
-must sql 2 "DELETE FROM t.k WHERE id = 0"
-expect "a statement that looks for rows counts as a read" commits_wait yes
+must sql 2 "SET wsrep_sync_wait = 1; DELETE FROM t.k WHERE id = 0"
+expect "a statement that looks for rows without a wait counts as a read" commits_wait yes
 expect "all nodes have the same rows" tables_equal "1 2" t.k

@@ -166,6 +166,20 @@ bool ls_read_session_waits(void)
            asks_for(connection, LS_WSREP_SYNC_WAIT_BEFORE_READ);
 }
 
+/* Without a BEGIN, an UPDATE may be the first statement of its transaction. */
+bool ls_read_session_has_waited(void)
+{
+    void *connection = ls_server_connection();
+
+    if (ls_symbols.command_kind == NULL || ls_symbols.test_options == NULL ||
+        !ls_read_session_waits()) {
+        return false;
+    }
+    return ls_symbols.command_kind(connection) == LS_SQLCOM_SELECT ||
+           ls_symbols.test_options(connection, LS_OPTION_BEGIN) != 0 ||
+           asks_for(connection, LS_WSREP_SYNC_WAIT_BEFORE_UPDATE_DELETE);
+}
+
 /* FLUSH TABLES t WITH READ LOCK, or FOR EXPORT, takes its locks as LOCK TABLES does. */
 static bool flushes_and_locks(void)
 {

@@ -16,6 +16,8 @@ bool ls_read_session_needs_no_wait(void);
 
 /* Whether this is a client's session whose reads wait. False where that cannot be read. */
 bool ls_read_session_waits(void);
+/* Whether its statement, or the BEGIN of its transaction, is known to have waited. */
+bool ls_read_session_has_waited(void);
 /* Whether its LOCK TABLES has waited. It can read only those tables, and they do not change. */
 bool ls_read_session_has_current_locks(void);
 /* Whether the statement is a LOCK TABLES, or a FLUSH that keeps tables locked in the same way. */

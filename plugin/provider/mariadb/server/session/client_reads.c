@@ -13,9 +13,7 @@
 
 #define REST_US 1000000
 
-typedef void watcher(void *ctx);
-
-static watcher *_Atomic on_read;
+static const struct ls_read_watcher *_Atomic on_read;
 static void *on_read_ctx;
 static _Atomic int64_t rests_until_us;
 
@@ -36,29 +34,29 @@ static void note_table(void *ctx, const char *db, const char *table)
     t->of_user |= !is_own;
 }
 
-void ls_client_reads_watch(void (*seen)(void *ctx), void *ctx)
+void ls_client_reads_watch(const struct ls_read_watcher *watcher, void *ctx)
 {
-    if (seen != NULL) {
+    if (watcher != NULL) {
         on_read_ctx = ctx;
     }
-    atomic_store(&on_read, seen);
+    atomic_store(&on_read, watcher);
 }
 
 void ls_client_reads_note(void)
 {
-    watcher *seen = atomic_load(&on_read);
+    const struct ls_read_watcher *watcher = atomic_load(&on_read);
     struct tables t = {0};
 
-    if (seen == NULL || !ls_session_reads_rows() || !ls_server_can_withhold_answer()) {
+    if (watcher == NULL || !ls_session_reads_rows() || !ls_server_can_withhold_answer()) {
         return;
     }
     const int64_t now_us = ls_clock_us();
-    if (now_us < atomic_load(&rests_until_us)) {
+    if (now_us < atomic_load(&rests_until_us) || watcher->is_current()) {
         return;
     }
     ls_table_locks_each_of(ls_server_connection(), note_table, &t);
     if (t.of_user || !t.any) { /* InnoDB has had a table, so the locks cannot be read */
         atomic_store(&rests_until_us, now_us + REST_US);
-        seen(on_read_ctx);
+        watcher->seen(on_read_ctx);
     }
 }
