@@ -44,11 +44,12 @@ enum ls_command ls_command_of(const struct ls_statement *st)
     }
 }
 
-static bool only_switches_keys(const struct ls_statement *st)
+bool ls_command_only_switches_keys(const struct ls_statement *st)
 {
     struct ls_lexer s = st->body;
 
-    if (!ls_lexer_skip(&s, "DISABLE KEYS|ENABLE KEYS")) {
+    if (st->verb != LS_VERB_ALTER || st->target != LS_ON_TABLE ||
+        !ls_lexer_skip(&s, "DISABLE KEYS|ENABLE KEYS")) {
         return false;
     }
     (void)ls_lexer_skip(&s, ";");
@@ -60,7 +61,7 @@ bool ls_command_takes_settings(const struct ls_statement *st)
     const enum ls_command command = ls_command_of(st);
 
     return command == LS_COMMAND_CREATE_TABLE ||
-           (command == LS_COMMAND_ALTER_TABLE && !only_switches_keys(st)) ||
+           (command == LS_COMMAND_ALTER_TABLE && !ls_command_only_switches_keys(st)) ||
            (st->verb == LS_VERB_CREATE && st->target == LS_ON_SEQUENCE);
 }
 
@@ -117,7 +118,7 @@ static bool has_last(struct ls_lexer s, const char *clause, const char *values)
 
 bool ls_command_may_copy_online(const struct ls_statement *st)
 {
-    return ls_command_of(st) == LS_COMMAND_ALTER_TABLE && !only_switches_keys(st) &&
+    return ls_command_of(st) == LS_COMMAND_ALTER_TABLE && !ls_command_only_switches_keys(st) &&
            !ls_lexer_is(&st->body,
                         "ADD PARTITION|DROP PARTITION|TRUNCATE PARTITION|COALESCE PARTITION|"
                         "REORGANIZE PARTITION|REBUILD PARTITION|EXCHANGE PARTITION|"

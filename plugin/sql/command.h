@@ -9,6 +9,8 @@
 /* Returns the command as which the server parses it. Never LS_COMMAND_UNKNOWN. */
 enum ls_command ls_command_of(const struct ls_statement *st);
 
+/* Whether it is an ALTER TABLE with nothing but DISABLE KEYS or ENABLE KEYS. */
+bool ls_command_only_switches_keys(const struct ls_statement *st);
 /* Whether the result of the statement can depend on session variables that the server does not
  * replicate. ENABLE KEYS and DISABLE KEYS, which a dump sends under LOCK TABLES, do not. */
 bool ls_command_takes_settings(const struct ls_statement *st);

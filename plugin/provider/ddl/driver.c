@@ -25,6 +25,7 @@
 #include "plugin/provider/transparent/event_mutex.h"
 #include "plugin/records/barrier.h"
 #include "plugin/server/constants.h"
+#include "plugin/sql/command.h"
 #include "plugin/sql/statement.h"
 
 #include "wsrep/base/logger.h"
@@ -294,18 +295,27 @@ static bool keeps_content(const char *text, size_t len)
     return verb == LS_VERB_ANALYZE || verb == LS_VERB_OPTIMIZE;
 }
 
-/* CREATE TABLE IF NOT EXISTS leaves nothing half done if the table exists, so it needs no mark.
- * But a binary log must not get it twice. Nor does the barrier of lockstepctl need one: the SST
- * after a crash would replace the rows that a repair is copying from this node. */
+static bool switches_keys(const char *text, size_t len)
+{
+    const struct ls_statement st = ls_statement_of(text, len);
+
+    return ls_command_only_switches_keys(&st);
+}
+
+/* CREATE TABLE IF NOT EXISTS leaves nothing half done if the table exists, so it needs no mark, and
+ * neither does a statement that InnoDB ignores. But a binary log must not get them twice. Nor does
+ * the barrier of lockstepctl need one: the SST after a crash would replace the rows that a repair
+ * is copying from this node. */
 void ls_ddl_run_prepare(struct ls_provider *p, struct ls_ddl_run *r, bool compares)
 {
-    bool idle = !ls_server_has_binlog() &&
-                ls_summary_is(r->events.ptr, r->events.len, ls_statement_creates_if_absent);
+    bool creates = ls_summary_is(r->events.ptr, r->events.len, ls_statement_creates_if_absent);
+    bool switches = ls_summary_is(r->events.ptr, r->events.len, switches_keys);
+    bool may_be_idle = !ls_server_has_binlog();
     bool barrier = ls_summary_is(r->events.ptr, r->events.len, is_barrier);
 
     r->is_atomic = ls_ddl_is_atomic(r->events);
     r->gtids = ls_gtid_counter_read();
-    if (compares || idle || barrier || r->is_atomic ||
+    if (compares || (creates && may_be_idle) || switches || barrier || r->is_atomic ||
         ls_note_repeat(r->note.ptr, r->note.len) == LS_REPEAT_IF_UNCHANGED) {
         r->before = read_definitions(p, r);
     }
@@ -315,6 +325,9 @@ void ls_ddl_run_prepare(struct ls_provider *p, struct ls_ddl_run *r, bool compar
     r->keeps_content = ls_summary_is(r->events.ptr, r->events.len, keeps_content);
     r->alters = ls_summary_is(r->events.ptr, r->events.len, alters);
     r->uses_table = !ls_summary_is(r->events.ptr, r->events.len, ls_statement_drops_tables);
+    r->is_ignored =
+        switches && r->before.known && r->before.first_exists && !r->before.has_own_rows;
+    bool idle = may_be_idle && (creates || r->is_ignored);
     bool changes_nothing =
         r->before.first_exists ? idle : barrier && r->before.known && r->before.others == 0;
     r->marked = compares || !changes_nothing;

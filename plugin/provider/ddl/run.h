@@ -16,6 +16,7 @@ struct ls_ddl_run {
     bool marked;               /* the caller ends the mark when the seqno has passed */
     enum ls_ddl_report report; /* of its error, once it has ended */
     bool keeps_content;        /* it changes no definition and no row, such as ANALYZE TABLE */
+    bool is_ignored;           /* DISABLE KEYS or ENABLE KEYS, on a table of InnoDB */
     bool is_atomic;            /* ls_ddl_is_atomic() */
     bool is_blind;           /* the server may have hidden an error that this applier cannot see */
     unsigned foreseen_error; /* of such an applier: ls_ddl_foresee_missing_table() */

@@ -617,10 +617,11 @@ static void repeat_on_applier(struct ls_provider *p, const struct ls_trx *toi)
 }
 
 /* The other nodes begin a held statement only at its end. And a client whose reads wait expects any
- * statement on them, although SHOW and writes do not wait. */
+ * statement on them, although SHOW and writes do not wait. Of the two that a dump has around each
+ * table's rows, nothing can be seen. */
 static bool awaits_appliers(void)
 {
-    return is_held() || ls_read_session_waits();
+    return !local.run.is_ignored && (is_held() || ls_read_session_waits());
 }
 
 /* They are asked first, so that their answers take no round trip of their own. */
