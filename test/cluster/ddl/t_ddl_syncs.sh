@@ -1,4 +1,4 @@
-# Counts the syncs that a statement costs its origin. With PROVIDER set to Galera's it prints that one's counts.
+# Counts the syncs that a statement costs its origin or another node. With PROVIDER set to Galera's it prints that one's counts.
 # shellcheck shell=bash source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
 profile_without binlog "it has syncs of its own"
@@ -9,13 +9,14 @@ must cluster_start 2
 must sql 1 "CREATE DATABASE d; CREATE TABLE d.t (i INT PRIMARY KEY); CREATE USER u"
 COUNT=100
 
-# traces STATEMENT: runs it COUNT times on node1, with & for the number.
+# traces STATEMENT [NODE]: runs it COUNT times on node1, with & for the number, and watches that node or NODE.
 traces() {
     local tracer
-    strace -f -y -e trace=fsync,fdatasync,syncfs -o "$LS_WORK/syncs" -p "$(node_pid 1)" 2>"$LS_WORK/strace" &
+    strace -f -y -e trace=fsync,fdatasync,syncfs -o "$LS_WORK/syncs" -p "$(node_pid "${2:-1}")" 2>"$LS_WORK/strace" &
     tracer=$!
     must wait_until 20 grep -q attached "$LS_WORK/strace"
     must sql 1 "$(seq $COUNT | sed "s/.*/$1;/")"
+    must sql "${2:-1}" "SET wsrep_sync_wait = 15; SHOW CREATE TABLE d.t" >/dev/null
     kill "$tracer"
     wait "$tracer"
     say "  $(grep -c 'sync.*(.*<' "$LS_WORK/syncs") syncs for $COUNT times $1:" \
@@ -30,6 +31,10 @@ expect "  and replaces no file" at_most "/data>" 1
 traces "CREATE TABLE IF NOT EXISTS d.t (i INT)"
 expect "a CREATE TABLE that does nothing sets no mark" at_most grastate 1
 expect "  and syncs no redo log" at_most ib_logfile 3
+traces "LOCK TABLES d.t WRITE; ALTER TABLE d.t DISABLE KEYS; ALTER TABLE d.t ENABLE KEYS; UNLOCK TABLES" 2
+expect "the statements around a dump's rows set no mark on another node" at_most grastate 1
+traces "ALTER TABLE d.t DISABLE KEYS, ADD c& INT" 2
+expect "  but one that also changes the table does" test "$(grep -c 'sync.*(.*<.*grastate' "$LS_WORK/syncs")" -ge $COUNT
 traces "CREATE TABLE d.n& (i INT PRIMARY KEY)"
 expect "a CREATE TABLE syncs grastate.dat once" at_most grastate 15
 traces "DROP TABLE d.n&"
