@@ -125,13 +125,14 @@ class HotRow(Work):
 
 class LoadData(Work):
     def prepare(self, db: Connection) -> None:
+        db.execute(f"CREATE TABLE t {COLUMNS}")
         self.units, self.file = self.size, self.folder / f"rows-{self.size}.tsv"
         if not self.file.exists():
             self.file.write_text("".join(f"{k}\t{c}\n" for k, c in values(self.size)))
             self.file.chmod(0o644)
 
     def statements(self, number: int) -> Iterable[str]:
-        return [f"CREATE TABLE t{number} {COLUMNS}", f"LOAD DATA INFILE '{self.file}' INTO TABLE t{number} (k, c)"]
+        return [f"LOAD DATA INFILE '{self.file}' INTO TABLE t (k, c)"]
 
 
 class Dump(Work):

@@ -45,15 +45,15 @@ def two_sizes(name: str, title: str, workload: str | type[everyday.Work], size: 
 LOADS = {"client": Row("One client", 1, "one"), "node": Row("16 clients on one node", 16, "one"),
          "each": Row("16 clients on each node")}
 
+# For a minute after a row that reads without wsrep_sync_wait, Lockstep's commits wait for the other nodes' appliers.
+# So the rows of one client come first, and autocommit updates, which count as such reads, last.
 SYSBENCH = {
     **LOADS,
+    "each-flush0": Row("16 clients on each node, flush=0", flush=0),
+    "orders": Row("Order entry, 16 clients on each node", workload="orders"),
     **{f"{name}-nowait": row._replace(title=f"{row.title}, `wsrep_sync_wait=0`", sync_wait=0)
        for name, row in LOADS.items()},
-    **{f"{name}-flush0": LOADS[name]._replace(title=f"{LOADS[name].title}, flush=0", flush=0)
-       for name in ("client", "each")},
     "updates": Row("One-row updates, 16 clients on each node", workload="oltp_update_non_index"),
-    "read-write": Row("`oltp_read_write`, 16 clients on each node", workload="oltp_read_write"),
-    "orders": Row("Order entry, 16 clients on each node", workload="orders"),
 }
 SLOW_DISK = {name: row._replace(kind="slow") for name, row in {
     "savepoints": Row("Savepoints, 16 clients", 16, "one", "savepoints"),
@@ -72,6 +72,8 @@ EVERYDAY = {
     "reads": Row("Reads of one row, one client", 1, "one", "oltp_point_select"),
     "reads-x10": Row("Reads of one row, 10 clients on all nodes", 10, "all", "oltp_point_select"),
     **two_sizes("connects", "Connects with one query, {} at a time", everyday.Connects, 1),
+}
+SCHEMA = {
     **two_sizes("ddl", "`CREATE`, `ALTER` and `DROP TABLE`, {} columns", everyday.SmallDdl, 5),
     **two_sizes("objects", "Statements for views, routines and grants, {} of each", everyday.Objects, 5),
     **two_sizes("migration", "Tables, in a migration of {} with foreign keys", everyday.Migration, 50),
@@ -79,7 +81,7 @@ EVERYDAY = {
 # `init` gives such a node a binary log, and no wsrep_sync_wait.
 UNPATCHED = {f"unpatched-{name}": row._replace(kind="binlog", options="server.patches=no", sync_wait=0)
              for name, row in LOADS.items()}
-REJOIN = two_sizes("ist", "Write-sets, in an IST of {} one-row updates", IST, 3000)
+REJOIN = two_sizes("ist", "Write-sets, in an IST of {} one-row updates", IST, 2000)
 BESIDE_BASELINE = {
     "plain": LOADS["each"],
     "queries": Row("8 clients on a leader whose CPU is busy with other queries", 8, "one",
@@ -94,6 +96,6 @@ BESIDE_BASELINE = {
     "cold": Row("Data of three times the buffer pool, 16 clients on one node", 16, "one", kind="cold"),
 }
 
-GROUPS = {"sysbench": SYSBENCH, "slow-disk": SLOW_DISK, "everyday": EVERYDAY, "rejoin": REJOIN, "unpatched": UNPATCHED,
-          "starved": BESIDE_BASELINE}
+GROUPS = {"sysbench": SYSBENCH, "slow-disk": SLOW_DISK, "everyday": EVERYDAY, "schema": SCHEMA, "rejoin": REJOIN,
+          "unpatched": UNPATCHED, "starved": BESIDE_BASELINE}
 ROWS = {name: row for group in GROUPS.values() for name, row in group.items()}
