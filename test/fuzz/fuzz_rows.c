@@ -1,6 +1,7 @@
 /* Row events from other nodes, statements from clients, times from users: whatever the bytes, each
  * value lies within its event, and its text fits. The first bytes also shape a valid table map. */
 #include "plugin/binlog/first_event.h"
+#include "plugin/binlog/merge.h"
 #include "plugin/binlog/row_changes.h"
 #include "plugin/binlog/statement_time.h"
 #include "plugin/binlog/table_writes.h"
@@ -88,6 +89,19 @@ static bool count_bytes(void *total, struct ls_piece bytes)
     return true;
 }
 
+/* What was merged is itself a series of whole statements. */
+static void check_merge(struct ls_piece events)
+{
+    struct ls_merge merge = {.may_have_children = is_any_table};
+
+    if (ls_merge_accepts(events, is_any_table)) {
+        ls_merge_add(&merge, events);
+        ls_merge_add(&merge, events);
+        LS_ASSERT(ls_merge_accepts(ls_merge_end(&merge), is_any_table));
+        ls_merge_free(&merge);
+    }
+}
+
 /* The input as events, and as the body of a row event behind a valid table map. */
 static void check_events(const uint8_t *data, size_t size)
 {
@@ -112,6 +126,7 @@ static void check_events(const uint8_t *data, size_t size)
         LS_ASSERT(ls_statement_times_insert(inputs[i], &time, 1, count_bytes, &total));
         LS_ASSERT(total >= inputs[i].len);
         free(ls_first_events_add(inputs[i], &rules, &total));
+        check_merge(inputs[i]);
     }
     free(events);
 }
