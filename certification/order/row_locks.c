@@ -128,6 +128,12 @@ struct ls_ws_key ls_row_claim_key(const struct ls_row_claim *c)
                               .depth = DEPTH};
 }
 
+bool ls_row_locks_have_row(const struct ls_row_locks *set, const struct ls_ws_key *key)
+{
+    return (uint32_t)key->hash.hi == MARK && (key->hash.lo & KIND_BITS) == ROW && set->count > 0 &&
+           slot_of(set, key->hash.lo)->key != 0;
+}
+
 /* A write needs no post, because its applier aborts the transaction that has the row's lock. */
 bool ls_row_key_is_posted(const struct ls_ws_key *key)
 {

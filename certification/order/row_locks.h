@@ -61,6 +61,9 @@ void ls_row_locks_free(struct ls_row_locks *set);
 /* Returns a claim as a write-set's key. */
 struct ls_ws_key ls_row_claim_key(const struct ls_row_claim *claim);
 
+/* Whether this key of a write-set is a claim on one of the set's named rows. */
+bool ls_row_locks_have_row(const struct ls_row_locks *set, const struct ls_ws_key *key);
+
 /* The latest posts of a node. All zero at first. */
 struct ls_row_posts {
     uint64_t *ring; /* LS_ROW_POSTS_KEPT of them, from the first post on */

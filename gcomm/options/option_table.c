@@ -175,6 +175,7 @@ const struct ls_option_def ls_provider_option_defs[] = {
     /* No value is kept: scripts that set again what they have read would change the cluster. */
     {"cluster.transparent", LS_OPT_STRING, TRIGGER, NULL, ANY},
     {"cluster.other_engines", LS_OPT_STRING, TRIGGER, NULL, ANY},
+    {"apply.groups", LS_OPT_BOOL, DYN | QUIET, "yes", ANY},
     {"ddl.dismiss", LS_OPT_INT, TRIGGER, NULL, AT_LEAST(1)},
     {"ddl.build_ahead", LS_OPT_BOOL, DYN | QUIET, "yes", ANY},
     {"ddl.build_min_size", LS_OPT_SIZE, DYN | QUIET, "16M", AT_LEAST(0)},

@@ -759,6 +759,7 @@ void ls_provider_options_get(struct ls_provider_options *po, struct ls_provider_
     out->ddl_build_ahead = ls_options_get_bool(o, "ddl.build_ahead");
     out->ddl_build_min_size = ls_options_get_int(o, "ddl.build_min_size");
     out->ddl_reports_unsafe = strcasecmp(ls_options_get_text(o, "ddl.unsafe"), "report") == 0;
+    out->apply_groups = ls_options_get_bool(o, "apply.groups");
     out->cert_log_conflicts = ls_options_get_bool(o, "cert.log_conflicts");
     out->cert_optimistic_pa = ls_options_get_bool(o, "cert.optimistic_pa");
     out->debug = ls_options_get_bool(o, "debug");

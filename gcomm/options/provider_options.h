@@ -108,6 +108,7 @@ struct ls_provider_settings {
     int64_t causal_read_timeout_us;
     uint32_t vote_policy;
     int64_t vote_upto;
+    bool apply_groups;
     bool cert_log_conflicts;
     bool cert_optimistic_pa;
     bool debug;

@@ -5,6 +5,7 @@
 #include "plugin/provider/apply/cache_space.h"
 #include "plugin/provider/apply/context.h"
 #include "plugin/provider/apply/discarded.h"
+#include "plugin/provider/apply/group_facts.h"
 #include "plugin/provider/client/commit.h"
 #include "plugin/provider/client/context.h"
 #include "plugin/provider/client/deadlocks.h"
@@ -242,6 +243,7 @@ static void find_server(struct ls_provider *p, const struct ls_provider_settings
     ls_session_find();
     ls_exempt_find();
     ls_cache_space_find();
+    ls_group_facts_find();
     ls_id_step_find();
     ls_hooks_install(LS_HOOKS_AT_INIT);
 }

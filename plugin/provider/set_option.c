@@ -7,6 +7,7 @@
 #include "plugin/provider/admin/raise_format.h"
 #include "plugin/provider/admin/role.h"
 #include "plugin/provider/admin/site.h"
+#include "plugin/provider/apply/context.h"
 #include "plugin/provider/client/context.h"
 #include "plugin/provider/context.h"
 #include "plugin/provider/ddl/build/builds.h"
@@ -264,5 +265,6 @@ void ls_set_option_take_settings(struct ls_provider *p)
     ls_mutex_unlock(&p->lock);
     atomic_store(&p->client->max_ws_size, (uint64_t)s.max_ws_size);
     atomic_store(&p->delivery->optimistic_pa, s.cert_optimistic_pa);
+    atomic_store(&p->apply->groups.is_enabled, s.apply_groups);
     ls_logger_set_level(s.debug ? LS_LOGGER_DEBUG : LS_LOGGER_INFO);
 }

@@ -106,6 +106,7 @@ ls_test(test_trx_fragments SOURCES provider/test_trx_fragments.c LINK ls_provide
 ls_test(test_streams SOURCES provider/test_streams.c LINK ls_provider PkgConfig::CMOCKA)
 ls_test(test_stream_views SOURCES provider/test_stream_views.c LINK ls_provider PkgConfig::CMOCKA)
 ls_test(test_states SOURCES provider/test_states.c LINK ls_provider PkgConfig::CMOCKA)
+ls_test(test_groups SOURCES provider/test_groups.c LINK ls_provider PkgConfig::CMOCKA)
 ls_test(test_queue SOURCES provider/test_queue.c LINK ls_provider PkgConfig::CMOCKA)
 ls_test(test_overflow SOURCES provider/test_overflow.c LINK log_fixture ls_provider PkgConfig::CMOCKA -Wl,--wrap=ls_file_write_at -Wl,--wrap=ls_file_read_at)
 ls_test(test_cert_order SOURCES certification/test_cert_order.c LINK ls_order PkgConfig::CMOCKA)

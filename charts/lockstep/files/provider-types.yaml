@@ -1,5 +1,6 @@
 # Written by scripts/update-chart-types.
 ack.level: {"type": "choice", "of": ["majority", "all", "applied"]}
+apply.groups: {"type": "boolean"}
 base_dir: {"type": "text", "unsettable": true}
 base_host: {"type": "text"}
 base_port: {"type": "integer", "min": 1, "max": 65535, "unsettable": true}

@@ -99,7 +99,7 @@ static uint32_t present(const struct ls_item *item, struct ls_ws_view *view, wsr
     return view->header.flags;
 }
 
-static void count_start(struct ls_provider *p, const struct ls_item *item, bool waited)
+void ls_apply_count_start(struct ls_provider *p, const struct ls_item *item, bool waited)
 {
     int64_t at = ls_monitor_position(&p->apply_order);
     struct ls_counters *c = &p->counters;
@@ -562,6 +562,13 @@ static bool load_payload(struct ls_provider *p, struct ls_item *item)
     return ok;
 }
 
+void ls_apply_load(struct ls_provider *p, struct ls_item *item)
+{
+    if (!load_payload(p, item)) {
+        ls_fatal_unreadable(p, item->seqno);
+    }
+}
+
 void ls_apply_item(struct ls_provider *p, void *recv_ctx, struct ls_item *item,
                    wsrep_bool_t *exit_loop)
 {
@@ -573,11 +580,9 @@ void ls_apply_item(struct ls_provider *p, void *recv_ctx, struct ls_item *item,
         finish(p, &r);
         return;
     }
-    if (!load_payload(p, item)) {
-        ls_fatal_unreadable(p, item->seqno);
-    }
+    ls_apply_load(p, item);
     r.pin = item->pin;
-    count_start(p, item, waited);
+    ls_apply_count_start(p, item, waited);
     item->pass = item->pass && !is_voted_down(p, item);
     if (!follow_change(p, recv_ctx, item, &r, exit_loop) && !atomic_load(&p->state.inconsistent) &&
         !call_server(p, recv_ctx, item, &r, exit_loop) &&

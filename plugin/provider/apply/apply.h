@@ -22,6 +22,10 @@ bool ls_apply_present(struct ls_provider *p, void *recv_ctx, const wsrep_ws_hand
  * the data. Returns whether the callback has succeeded. */
 bool ls_apply_replay(struct ls_provider *p, void *trx_ctx, const wsrep_ws_handle_t *handle,
                      uint32_t flags, const wsrep_buf_t *data, const wsrep_trx_meta_t *meta);
+/* Makes the item's payload readable, or ends the process. It may be called again. */
+void ls_apply_load(struct ls_provider *p, struct ls_item *item);
+/* Counts the item in the status variables. waited: for its dependencies. */
+void ls_apply_count_start(struct ls_provider *p, const struct ls_item *item, bool waited);
 /* Releases what the item holds, also of the log. */
 void ls_apply_item_done(struct ls_provider *p, struct ls_item *item);
 /* Waits until everything up to seqno is applied, or until deadline_us (-1: none). Meanwhile this

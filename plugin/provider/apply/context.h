@@ -59,8 +59,16 @@ struct ls_votes {
     size_t dropped_count;
 };
 
+/* See group.h. */
+struct ls_apply_groups {
+    atomic_bool is_enabled;      /* apply.groups */
+    _Atomic uint64_t read_bytes; /* from the disk, for each of the recent write-sets */
+    _Atomic uint64_t applied, members, taken_back;
+};
+
 struct ls_apply_context {
     struct ls_votes votes;
+    struct ls_apply_groups groups;
     _Atomic int64_t seen_upto; /* [D] the highest last_seen of a write-set */
     struct ls_ddls ddls;       /* guarded by the provider's `lock`, like the next */
     struct ls_outcomes outcomes;

@@ -19,15 +19,14 @@ static bool encrypts_log(struct ls_provider *p)
     return encrypts;
 }
 
-void ls_failure_copy_remove(struct ls_provider *p, int64_t seqno)
+void ls_failure_copy_discard(struct ls_provider *p, int64_t seqno)
 {
     char suffix[SUFFIX_SIZE], path[PATH_MAX];
     struct ls_file_list copies;
     struct ls_error err = {0};
 
     snprintf(suffix, sizeof(suffix), "_%lld_v2.log", (long long)seqno);
-    if (!encrypts_log(p) ||
-        ls_file_list_dir(p->server.data_dir, "GRA_", suffix, &copies, NULL) != LS_OK) {
+    if (ls_file_list_dir(p->server.data_dir, "GRA_", suffix, &copies, NULL) != LS_OK) {
         return;
     }
     for (size_t i = 0; i < copies.count; i++) {
@@ -37,4 +36,11 @@ void ls_failure_copy_remove(struct ls_provider *p, int64_t seqno)
         }
     }
     ls_file_list_free(&copies);
+}
+
+void ls_failure_copy_remove(struct ls_provider *p, int64_t seqno)
+{
+    if (encrypts_log(p)) {
+        ls_failure_copy_discard(p, seqno);
+    }
 }

@@ -10,5 +10,7 @@ struct ls_provider;
 /* Call it only after an error, since it lists the data directory, and without the provider's lock.
  */
 void ls_failure_copy_remove(struct ls_provider *p, int64_t seqno);
+/* Removes the copy on any node, because its events are not those of that seqno. */
+void ls_failure_copy_discard(struct ls_provider *p, int64_t seqno);
 
 #endif

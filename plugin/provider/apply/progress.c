@@ -65,3 +65,13 @@ void ls_progress_queue(struct ls_provider *p, struct ls_engine *e)
         ls_engine_recv_queue(e, length < UINT32_MAX ? (uint32_t)length : UINT32_MAX);
     } while (length != ls_queue_length(&p->queue));
 }
+
+void ls_progress_taken(struct ls_provider *p)
+{
+    struct ls_engine *e = ls_node_use_engine(p);
+
+    if (e != NULL) {
+        ls_progress_queue(p, e);
+        ls_node_drop_engine(p);
+    }
+}

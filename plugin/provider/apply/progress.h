@@ -16,5 +16,7 @@ void ls_progress_report(struct ls_provider *p, struct ls_engine *e);
 void ls_progress_committed(struct ls_provider *p, int64_t seqno);
 /* After each change of the apply queue, for flow control. */
 void ls_progress_queue(struct ls_provider *p, struct ls_engine *e);
+/* The same for an applier that has taken items. */
+void ls_progress_taken(struct ls_provider *p);
 
 #endif

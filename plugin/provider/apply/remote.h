@@ -24,6 +24,11 @@ struct ls_remote {
     bool owes_sync;       /* and the server makes no sync */
     bool repeats_rows;    /* ls_other_engines_may_repeat() */
     struct ls_remote_toi toi;
+    struct {
+        unsigned members; /* 0: it is a single write-set */
+        int64_t earlier;  /* how many seqnos before `seqno` belong to it */
+        bool is_taken_back;
+    } group;      /* group.h */
     bool no_vote; /* an error is the caller's to deal with */
     bool voted;   /* the server has passed an error */
     bool left;    /* commit order was left */

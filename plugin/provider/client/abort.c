@@ -68,7 +68,9 @@ wsrep_status_t ls_abort_certification(wsrep_t *self, wsrep_seqno_t bf_seqno, wsr
     /* The server passes no seqno for DDL, nor for KILL, which is no conflict. */
     int64_t winner = bf_seqno > 0 ? bf_seqno : ls_running_statement(&p->running);
     if (call.action != LS_ABORT_REFUSED && !call.foreign && winner > 0) {
-        ls_victims_add(&p->client->victims, victim, (struct ls_victim){winner, ls_clock_wall_ms()});
+        ls_victims_add(
+            &p->client->victims, victim,
+            (struct ls_victim){winner, ls_clock_wall_ms(), winner - ls_running_first_of(winner)});
     }
     if (call.action == LS_ABORT_KICK_SUBMIT) {
         ls_streams_kick(&p->streams);

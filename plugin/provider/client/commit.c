@@ -6,6 +6,7 @@
 #include "plugin/provider/apply/cache_space.h"
 #include "plugin/provider/apply/durability.h"
 #include "plugin/provider/apply/failure_copy.h"
+#include "plugin/provider/apply/group.h"
 #include "plugin/provider/apply/open_creations.h"
 #include "plugin/provider/apply/progress.h"
 #include "plugin/provider/apply/reapply.h"
@@ -34,6 +35,7 @@
 #include "plugin/provider/mariadb/hooks/statement_end.h"
 #include "plugin/provider/mariadb/server/abi/server.h"
 #include "plugin/provider/mariadb/server/applier/apply_failure.h"
+#include "plugin/provider/mariadb/server/applier/gtid_counter.h"
 #include "plugin/provider/mariadb/server/durability/unsynced_commit.h"
 #include "plugin/provider/mariadb/server/locks/victim.h"
 #include "plugin/provider/mariadb/server/session/plain_answers.h"
@@ -625,13 +627,16 @@ wsrep_status_t ls_commit_order_enter(wsrep_t *self, const wsrep_ws_handle_t *han
     }
     LS_ASSERT(*kind == LS_HANDLE_REMOTE);
     struct ls_remote *r = handle->opaque;
+    if (ls_group_takes_back(r)) {
+        return WSREP_OK;
+    }
     ls_running_fragment(false);
     /* The server has read a large payload from the file, which may have changed meanwhile. */
     if (r->pin != NULL && !ls_log_is_intact(r->pin)) {
         ls_fatal_unreadable(p, r->seqno);
     }
     ls_durability_classify(r);
-    ls_monitor_wait(&p->commit_order, r->seqno - 1, -1, NULL, NULL);
+    ls_monitor_wait(&p->commit_order, r->seqno - r->group.earlier - 1, -1, NULL, NULL);
     if (ls_retry_bars_commit(p, r->seqno)) {
         return WSREP_NODE_FAIL;
     }
@@ -644,6 +649,7 @@ wsrep_status_t ls_commit_order_enter(wsrep_t *self, const wsrep_ws_handle_t *han
     }
     if (!r->left) {
         ls_durability_plan(p, r);
+        ls_gtid_counter_draw_for_group(r->group.members);
     }
     return WSREP_OK;
 }
@@ -671,7 +677,9 @@ wsrep_status_t ls_commit_order_leave(wsrep_t *self, const wsrep_ws_handle_t *han
     if (kind == NULL) {
         return WSREP_TRX_MISSING;
     }
-    if (*kind == LS_HANDLE_UNORDERED) {
+    if (*kind == LS_HANDLE_UNORDERED ||
+        (*kind == LS_HANDLE_REMOTE &&
+         ((const struct ls_remote *)handle->opaque)->group.is_taken_back)) {
         return WSREP_OK;
     }
     ls_unsynced_commit_ask(false);
@@ -710,7 +718,9 @@ wsrep_status_t ls_commit_order_leave(wsrep_t *self, const wsrep_ws_handle_t *han
     }
     r->left = true;
     ls_node_binlog_leaves(p, r->seqno);
-    ls_monitor_pass(&p->commit_order, r->seqno);
+    for (int64_t seqno = r->seqno - r->group.earlier; seqno <= r->seqno; seqno++) {
+        ls_monitor_pass(&p->commit_order, seqno);
+    }
     return rc;
 }
 
@@ -776,7 +786,6 @@ static wsrep_status_t release(struct ls_provider *p, wsrep_ws_handle_t *handle, 
     int64_t wait_us =
         committed || lost ? ls_backoff_count(&p->client->backoff, lost, ls_clock_us()) : 0;
     wait_us += ls_table_fence_pause_us(trx);
-    ls_row_claims_forget(trx->id);
     if (lost) {
         ls_id_steps_note_loss(trx->rows.tables, trx->rows.table_count);
     }
@@ -807,6 +816,7 @@ static wsrep_status_t release(struct ls_provider *p, wsrep_ws_handle_t *handle, 
     } else if (aborted) { /* it was replayed, or its outcome is unknown */
         (void)ls_victims_take(&p->client->victims, trx->id, &(struct ls_victim){0});
     }
+    ls_row_claims_forget(trx->id);
     ls_trx_remove(&p->client->trxs, trx);
     ls_client_replace_end(p, committed, lost || may_commit);
     if (wait_us > 0) { /* its locks are gone, and so are the server's on this connection */

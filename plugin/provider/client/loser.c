@@ -8,6 +8,7 @@
 
 #include "plugin/binlog/annotation.h"
 #include "plugin/provider/client/context.h"
+#include "plugin/provider/client/group_winner.h"
 #include "plugin/provider/mariadb/formats/frm.h"
 #include "plugin/provider/mariadb/formats/key_text.h"
 #include "plugin/provider/mariadb/formats/summary.h"
@@ -290,9 +291,12 @@ bool ls_loser_record(struct ls_provider *p, uint64_t trx_id, const struct ls_trx
     struct ls_victim victim;
 
     if (ls_victims_take(&p->client->victims, trx_id, &victim)) {
+        victim.winner_seqno = ls_group_winner_find(p, trx_id, trx, &victim);
         record(p, trx, victim);
     } else if (trx != NULL && trx->rejected) {
-        record(p, trx, (struct ls_victim){LS_SEQNO_UNDEFINED, ls_clock_wall_ms()});
+        record(
+            p, trx,
+            (struct ls_victim){.winner_seqno = LS_SEQNO_UNDEFINED, .time_ms = ls_clock_wall_ms()});
     } else {
         if (has_lost_deadlock(trx)) {
             record_deadlock(p);

@@ -15,6 +15,7 @@
 struct ls_victim {
     int64_t winner_seqno;
     int64_t time_ms;
+    int64_t earlier; /* the winner was a group, with so many seqnos before that one */
 };
 
 struct ls_victims {

@@ -277,6 +277,21 @@ bool ls_queue_take(struct ls_queue *q, struct ls_item *item)
     return got;
 }
 
+bool ls_queue_take_following(struct ls_queue *q,
+                             bool (*follows)(const void *ctx, const struct ls_item *next),
+                             const void *ctx, struct ls_item *item)
+{
+    ls_mutex_lock(&q->lock);
+    const struct ls_item *next = &q->first->items[q->head % BLOCK_ITEMS];
+    const bool got = !q->closed && !q->blocked && q->handed == NULL && q->head != q->tail &&
+                     !ls_item_is_barrier(next) && follows(ctx, next);
+    if (got) {
+        take_next(q, item);
+    }
+    ls_mutex_unlock(&q->lock);
+    return got;
+}
+
 bool ls_queue_take_left(struct ls_queue *q, struct ls_item *item)
 {
     bool got;

@@ -62,6 +62,12 @@ void ls_queue_put(struct ls_queue *q, const struct ls_item *item);
  * queue was closed. Each item that one got ends with ls_queue_done(). */
 bool ls_queue_take(struct ls_queue *q, struct ls_item *item);
 void ls_queue_done(struct ls_queue *q);
+/* For an applier that holds an item: takes the next one too if `follows`, which is called under the
+ * lock, accepts it. It never waits, and wakes no applier: call ls_queue_look_again() after the
+ * last. One ls_queue_done() ends them all. */
+bool ls_queue_take_following(struct ls_queue *q,
+                             bool (*follows)(const void *ctx, const struct ls_item *next),
+                             const void *ctx, struct ls_item *item);
 /* Called every few ms by one thread: wakes another applier for items that wait behind a slow
  * one. */
 void ls_queue_look_again(struct ls_queue *q);

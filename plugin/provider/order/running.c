@@ -13,6 +13,7 @@
 #define FRAGMENT_STALLED_US 10000000
 
 static _Thread_local struct ls_runner *this_applier;
+static _Thread_local int64_t group_first, group_last;
 
 void ls_running_init(struct ls_running *r)
 {
@@ -51,9 +52,22 @@ void ls_running_leave(struct ls_running *r, struct ls_runner *me)
 
 void ls_running_apply(int64_t seqno)
 {
+    group_first = group_last = 0;
     if (this_applier != NULL) {
         atomic_store_explicit(&this_applier->seqno, seqno, memory_order_release);
     }
+}
+
+void ls_running_apply_group(int64_t first, int64_t last)
+{
+    ls_running_apply(first);
+    group_first = first;
+    group_last = last;
+}
+
+int64_t ls_running_first_of(int64_t seqno)
+{
+    return seqno == group_last ? group_first : seqno;
 }
 
 void ls_running_fragment(bool on)

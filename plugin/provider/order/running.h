@@ -34,6 +34,11 @@ void ls_running_join(struct ls_running *r, struct ls_runner *me);
 void ls_running_leave(struct ls_running *r, struct ls_runner *me);
 /* This applier begins a write-set. */
 void ls_running_apply(int64_t seqno);
+/* It begins a group (group_rule.h). That counts as its first seqno, for which all later ones wait,
+ * although the server knows it by its last. */
+void ls_running_apply_group(int64_t first, int64_t last);
+/* Returns the first seqno of this thread's group if that ends with this one; else this one. */
+int64_t ls_running_first_of(int64_t seqno);
 
 /* This applier begins the rows of a fragment, or has finished them. The server applies those on a
  * connection that the provider never sees, so their lock waits cannot be read. A fragment that

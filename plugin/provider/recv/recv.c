@@ -3,6 +3,7 @@
 
 #include "plugin/provider/apply/apply.h"
 #include "plugin/provider/apply/context.h"
+#include "plugin/provider/apply/group.h"
 #include "plugin/provider/apply/progress.h"
 #include "plugin/provider/ddl/build/builder.h"
 #include "plugin/provider/ddl/report.h"
@@ -99,20 +100,10 @@ static void do_item(struct ls_provider *p, void *recv_ctx, struct ls_item *item,
         }
         if (!p->recv->no_state) {
             ls_applier_limits_lift_by_sql();
-            ls_apply_item(p, recv_ctx, item, exit_loop);
+            ls_group_apply(p, recv_ctx, item, exit_loop);
         }
     } /* else it is in the database, and passed when the orders were set to its position */
     ls_apply_item_done(p, item);
-}
-
-static void queue_changed(struct ls_provider *p)
-{
-    struct ls_engine *e = ls_node_use_engine(p);
-
-    if (e != NULL) {
-        ls_progress_queue(p, e);
-        ls_node_drop_engine(p);
-    }
 }
 
 static bool enter(struct ls_provider *p)
@@ -184,7 +175,7 @@ static wsrep_status_t receive(struct ls_provider *p, void *recv_ctx)
     while (ls_queue_take(&p->queue, &item)) {
         wsrep_bool_t exit_loop = false;
         final = item.type == LS_ITEM_FINAL;
-        queue_changed(p);
+        ls_progress_taken(p);
         do_item(p, recv_ctx, &item, &exit_loop);
         ls_state_check_sync(p);
         ls_queue_done(&p->queue);

@@ -1,6 +1,7 @@
 /* See variables.h. docs/reference/status.md describes each variable. */
 #include "plugin/provider/stats/variables.h"
 
+#include "plugin/provider/apply/context.h"
 #include "plugin/provider/client/context.h"
 #include "plugin/provider/client/converted_writes.h"
 #include "plugin/provider/ddl/compare.h"
@@ -117,6 +118,9 @@
     X(left_because, put_text, in->all->left_because)                                               \
     X(early_commits, put_count, atomic_load(&in->p->counters.early_commits))                       \
     X(batched_writesets, put_count, in->all->stats.batched)                                        \
+    X(apply_groups, put_count, atomic_load(&in->p->apply->groups.applied))                         \
+    X(apply_grouped_writesets, put_count, atomic_load(&in->p->apply->groups.members))              \
+    X(apply_failed_groups, put_count, atomic_load(&in->p->apply->groups.taken_back))               \
     X(single_sync, put_flag, ls_node_storage_syncs_once(in->p))                                    \
     X(managed_syncs, put_count, atomic_load(&in->p->counters.managed_syncs))                       \
     X(deadlocks, put_count, ls_conflicts_deadlocks(&in->p->client->conflicts))                     \

@@ -76,12 +76,12 @@ static void test_victims(void **state)
     ls_victims_init(&v);
     assert_false(ls_victims_take(&v, UINT64_MAX, &got));
     for (uint64_t id = 0; id < 100000; id++) { /* never released */
-        ls_victims_add(&v, id, (struct ls_victim){1, 0});
+        ls_victims_add(&v, id, (struct ls_victim){1, 0, 0});
     }
     for (int64_t i = 0; i < 500; i++) { /* one DDL statement aborts many */
-        ls_victims_add(&v, 200000 + 16 * (uint64_t)i, (struct ls_victim){2, i});
+        ls_victims_add(&v, 200000 + 16 * (uint64_t)i, (struct ls_victim){2, i, 0});
     }
-    ls_victims_add(&v, 200000, (struct ls_victim){3, -1}); /* the first abort counts */
+    ls_victims_add(&v, 200000, (struct ls_victim){3, -1, 0}); /* the first abort counts */
     for (int64_t i = 0; i < 500; i++) {
         assert_true(ls_victims_take(&v, 200000 + 16 * (uint64_t)i, &got));
         assert_true(got.winner_seqno == 2 && got.time_ms == i);

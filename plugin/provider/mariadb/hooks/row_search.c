@@ -23,6 +23,7 @@
 #include "plugin/provider/mariadb/server/abi/symbols.h"
 #include "plugin/provider/mariadb/server/checks/row_faults.h"
 #include "plugin/provider/mariadb/server/locks/lock_holders.h"
+#include "plugin/provider/mariadb/server/locks/locked_handlers.h"
 #include "plugin/provider/mariadb/server/locks/table_locks.h"
 #include "plugin/server/constants.h"
 
@@ -287,9 +288,15 @@ static int lock(void *handler, void *connection, int type)
 {
     search.handler = search.handler == handler ? NULL : search.handler;
     ls_sequence_locks_end();
-    const int error = type != LS_F_UNLCK ? ls_read_session_lock(connection) : 0;
-
-    return error != 0 ? error : usual.lock(handler, connection, type);
+    if (type == LS_F_UNLCK) {
+        ls_locked_handlers_remove(handler);
+        return usual.lock(handler, connection, type);
+    }
+    int error = ls_read_session_lock(connection);
+    if (error == 0 && (error = usual.lock(handler, connection, type)) == 0) {
+        ls_locked_handlers_add(handler);
+    }
+    return error;
 }
 
 /* Both handlers derive from one class. A server without partitioning needs nothing. */

@@ -6,15 +6,31 @@
 
 #include <stdatomic.h>
 
-struct ls_gtid_counter ls_gtid_counter_read(void)
+bool ls_gtid_counter_can_draw(void)
 {
     static atomic_size_t size; /* the look-up is slow */
-    struct ls_server_gtid_counter *at = ls_symbols.gtid_counter;
+    const struct ls_server_gtid_counter *at = ls_symbols.gtid_counter;
 
-    if (size == 0) {
+    if (size == 0 && at != NULL) {
         size = ls_symbols_size(at);
     }
-    return size == sizeof(*at)
+    return size == sizeof(*at);
+}
+
+void ls_gtid_counter_draw_for_group(unsigned members)
+{
+    struct ls_server_gtid_counter *at = ls_symbols.gtid_counter;
+
+    if (members > 1) {
+        __atomic_fetch_add(&at->drawn, members - 1, __ATOMIC_SEQ_CST);
+    }
+}
+
+struct ls_gtid_counter ls_gtid_counter_read(void)
+{
+    struct ls_server_gtid_counter *at = ls_symbols.gtid_counter;
+
+    return ls_gtid_counter_can_draw()
                ? (struct ls_gtid_counter){true, __atomic_load_n(&at->drawn, __ATOMIC_SEQ_CST),
                                           __atomic_load_n(&at->committed, __ATOMIC_SEQ_CST)}
                : (struct ls_gtid_counter){0};
