@@ -11,6 +11,7 @@ void ls_feed_item_encode(const struct ls_feed_item *item, uint8_t out[LS_FEED_IT
     ls_put_u8(&w, (uint8_t)item->kind);
     ls_put_u8(&w, item->replaces);
     ls_put_u8(&w, item->has_failed);
+    ls_put_u8(&w, item->goes_alone);
     ls_put_u32(&w, item->flags);
     ls_put_u32(&w, item->overlap);
     ls_put_u32(&w, item->size);
@@ -25,6 +26,7 @@ bool ls_feed_item_decode(const uint8_t bytes[LS_FEED_ITEM_SIZE], struct ls_feed_
     out->kind = (enum ls_feed_kind)ls_get_u8(&r);
     out->replaces = ls_get_u8(&r) != 0;
     out->has_failed = ls_get_u8(&r) != 0;
+    out->goes_alone = ls_get_u8(&r) != 0;
     out->flags = ls_get_u32(&r);
     out->overlap = ls_get_u32(&r);
     out->size = ls_get_u32(&r);

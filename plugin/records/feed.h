@@ -6,7 +6,7 @@
 #include "wsrep/base/uuid.h"
 
 /* The whole of wsrep_provider_options. The number changes with this format. */
-#define LS_FEED_OPTION "restore.feed=2"
+#define LS_FEED_OPTION "restore.feed=3"
 /* lockstepctl listens there, in wsrep_data_home_dir. */
 #define LS_FEED_SOCKET "feed"
 /* The seqno of the new cluster after LS_FEED_FINISH. */
@@ -19,7 +19,8 @@
     "'Mroonga','OQGRAPH','SEQUENCE','SQL_SEQUENCE','PERFORMANCE_SCHEMA','partition','binlog','"    \
     "wsrep'"
 
-#define LS_FEED_ITEM_SIZE 39
+#define LS_FEED_ITEM_SIZE 40
+#define LS_FEED_OVERLAP_MAX 64
 #define LS_FEED_TEXT_SIZE 400
 #define LS_FEED_ANSWER_SIZE (21 + LS_FEED_TEXT_SIZE)
 
@@ -33,6 +34,7 @@ struct ls_feed_item {
     enum ls_feed_kind kind;
     bool replaces;    /* the database may have the table of this CREATE TABLE ... SELECT */
     bool has_failed;  /* this statement, in the cluster. The stand-ins then refuse it */
+    bool goes_alone;  /* it must not share a transaction with other items */
     uint32_t flags;   /* of the write-set */
     uint32_t overlap; /* how many of the items just before it may still be in flight */
     uint32_t size;    /* of the events */

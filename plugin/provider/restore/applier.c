@@ -1,18 +1,26 @@
-/* See applier.h. There is no queue: each applier holds one item, and the socket holds up
- * lockstepctl. */
+/* See applier.h. There is no queue: each applier holds one item or one group, and the socket holds
+ * up lockstepctl. */
 #include "plugin/provider/restore/applier.h"
 
 #include "plugin/binlog/ctas.h"
+#include "plugin/binlog/merge.h"
 #include "plugin/provider/apply/apply.h"
+#include "plugin/provider/apply/failure_copy.h"
+#include "plugin/provider/apply/group_facts.h"
 #include "plugin/provider/apply/other_engines.h"
 #include "plugin/provider/mariadb/abilities.h"
 #include "plugin/provider/mariadb/hooks/stand_in.h"
+#include "plugin/provider/mariadb/hooks/stored_position.h"
+#include "plugin/provider/mariadb/server/applier/apply_failure.h"
+#include "plugin/provider/mariadb/server/applier/gtid_counter.h"
+#include "plugin/provider/mariadb/server/schema/table_traits.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/restore/context.h"
 #include "plugin/provider/restore/view.h"
 #include "plugin/records/feed.h"
 #include "plugin/records/vote.h"
 
+#include "wsrep/base/alloc.h"
 #include "wsrep/base/logger.h"
 #include "wsrep/base/text.h"
 #include "wsrep/os/listen.h"
@@ -24,6 +32,7 @@
 #include <string.h>
 
 #define POLL_US 60000000
+#define RUN_ITEMS (LS_FEED_OVERLAP_MAX / 4) /* so that several groups can be in flight */
 
 struct turn {
     struct ls_feed_item item;
@@ -31,6 +40,9 @@ struct turn {
     void *events;
     bool repeats_rows; /* the backup may have those outside InnoDB */
     bool left;         /* the commit order */
+    /* It stands for a group, with so many items before it; see rule 73 (groups). */
+    int64_t earlier;
+    bool is_taken_back;
     struct ls_feed_answer answer;
 };
 
@@ -95,16 +107,44 @@ static bool read_item(struct ls_provider *p, struct turn *t)
     return true;
 }
 
-static bool take(struct ls_provider *p, struct turn *t)
+/* lockstepctl sends rows only after all DDL before them was answered, so the tables are final. */
+static bool is_member(const struct ls_feed_item *item, const void *events)
+{
+    return item->kind == LS_FEED_APPLY && !item->replaces && !item->goes_alone &&
+           ls_group_facts_admit(item->flags, (struct ls_piece){events, item->size});
+}
+
+static bool has_member_in_buffer(const struct ls_restore_context *c)
+{
+    const size_t left = c->size - c->at;
+    struct ls_feed_item next;
+
+    return left >= LS_FEED_ITEM_SIZE && ls_feed_item_decode(c->buffer + c->at, &next) &&
+           left - LS_FEED_ITEM_SIZE >= next.size &&
+           is_member(&next, c->buffer + c->at + LS_FEED_ITEM_SIZE);
+}
+
+static bool take_one(struct ls_provider *p, struct turn *t)
+{
+    *t = (struct turn){0};
+    p->restore->ended = p->restore->ended || !read_item(p, t);
+    return !p->restore->ended;
+}
+
+/* Returns how many items it has taken. Several form a group. */
+static size_t take(struct ls_provider *p, struct turn run[RUN_ITEMS])
 {
     struct ls_restore_context *c = p->restore;
 
-    *t = (struct turn){0};
     ls_mutex_lock(&c->reading);
-    bool taken = !c->ended && read_item(p, t);
-    c->ended = !taken;
+    size_t count = take_one(p, run) ? 1 : 0;
+    if (count > 0 && ls_group_facts_allow() && is_member(&run->item, run->events)) {
+        while (count < RUN_ITEMS && has_member_in_buffer(c) && take_one(p, &run[count])) {
+            count++;
+        }
+    }
     ls_mutex_unlock(&c->reading);
-    return taken;
+    return count;
 }
 
 /* lockstepctl awaits each answer, so the socket has space for it. */
@@ -141,12 +181,18 @@ static void note_failure(struct ls_restore_context *c, struct turn *t, const voi
 wsrep_status_t ls_restore_order_enter(wsrep_t *self, const wsrep_ws_handle_t *handle,
                                       const wsrep_trx_meta_t *meta)
 {
-    const struct turn *t = handle->opaque;
+    struct turn *t = handle->opaque;
 
     if (t == NULL) {
         return WSREP_TRX_MISSING;
     }
-    ls_monitor_wait(&ls_node_of(self)->commit_order, t->seqno - 1, -1, NULL, NULL);
+    if (t->earlier > 0 && ls_apply_failure_is_seen(false)) {
+        t->is_taken_back = true;
+        ls_stored_position_discard(true);
+        return WSREP_OK;
+    }
+    ls_monitor_wait(&ls_node_of(self)->commit_order, t->seqno - t->earlier - 1, -1, NULL, NULL);
+    ls_gtid_counter_draw_for_group((unsigned)t->earlier + 1);
     return WSREP_OK;
 }
 
@@ -154,7 +200,9 @@ static void leave(struct ls_provider *p, struct turn *t)
 {
     if (!t->left) {
         t->left = true;
-        ls_monitor_pass(&p->commit_order, t->seqno);
+        for (int64_t seqno = t->seqno - t->earlier; seqno <= t->seqno; seqno++) {
+            ls_monitor_pass(&p->commit_order, seqno);
+        }
     }
 }
 
@@ -165,6 +213,9 @@ wsrep_status_t ls_restore_order_leave(wsrep_t *self, const wsrep_ws_handle_t *ha
 
     if (handle->opaque == NULL) {
         return WSREP_TRX_MISSING;
+    }
+    if (((const struct turn *)handle->opaque)->is_taken_back) {
+        return WSREP_OK;
     }
     if (error != NULL && error->len > 0) {
         note_failure(p->restore, handle->opaque, error->ptr, error->len);
@@ -242,6 +293,7 @@ static bool apply_statement(struct ls_provider *p, void *recv_ctx, struct turn *
     }
     bool ok = present(p, recv_ctx, t, data);
     t->answer.refused = ls_stand_in_refuse_end();
+    ls_table_traits_forget();
     if ((t->answer.error = ls_remote_toi_leave(&toi)) != 0) {
         ls_text_copy(t->answer.text, sizeof(t->answer.text), toi.watch.text);
     }
@@ -268,9 +320,10 @@ static bool refuses_statement(struct ls_provider *p, struct turn *t)
     return true;
 }
 
+static const char refused[] = "the server has refused it";
+
 static void perform(struct ls_provider *p, void *recv_ctx, struct turn *t)
 {
-    static const char refused[] = "the server has refused it";
     bool ok = true;
 
     if (t->repeats_rows) {
@@ -292,18 +345,68 @@ static void perform(struct ls_provider *p, void *recv_ctx, struct turn *t)
     }
 }
 
+/* This server does not follow its foreign keys. */
+static bool may_have_children(const struct ls_piece names[2])
+{
+    return true;
+}
+
+/* Returns false if the items must be applied one by one, which then shows the one that fails. */
+static bool perform_group(struct ls_provider *p, void *recv_ctx, const struct turn *run,
+                          size_t count)
+{
+    struct ls_merge merge = {.may_have_children = may_have_children};
+    struct turn group = run[count - 1];
+
+    group.earlier = (int64_t)count - 1;
+    group.depends_on = run->depends_on;
+    for (const struct turn *t = run; t < run + count; t++) {
+        const int64_t needed = t->depends_on < run->seqno ? t->depends_on : run->seqno - 1;
+
+        group.depends_on = needed > group.depends_on ? needed : group.depends_on;
+        ls_merge_add(&merge, (struct ls_piece){t->events, t->item.size});
+    }
+    const struct ls_piece events = ls_merge_end(&merge);
+    ls_monitor_wait(&p->apply_order, group.depends_on, -1, NULL, NULL);
+    if (!atomic_load(&p->restore->failed) &&
+        !present(p, recv_ctx, &group, (wsrep_buf_t){events.data, events.len}) &&
+        !group.is_taken_back && group.answer.vote == LS_VOTE_SUCCESS) {
+        note_failure(p->restore, &group, refused, sizeof(refused));
+    }
+    ls_merge_free(&merge);
+    if (group.is_taken_back) {
+        ls_stored_position_discard(false);
+        ls_failure_copy_discard(p, group.seqno);
+        return false;
+    }
+    leave(p, &group);
+    return true;
+}
+
+static void perform_singly(struct ls_provider *p, void *recv_ctx, struct turn *t)
+{
+    ls_monitor_wait(&p->apply_order, t->depends_on, -1, NULL, NULL);
+    if (!atomic_load(&p->restore->failed) && !refuses_statement(p, t)) {
+        perform(p, recv_ctx, t);
+    }
+    leave(p, t);
+}
+
 void ls_restore_apply(struct ls_provider *p, void *recv_ctx)
 {
-    struct turn t;
+    struct turn *run = ls_alloc_array(RUN_ITEMS, sizeof(*run));
 
-    while (take(p, &t)) {
-        ls_monitor_wait(&p->apply_order, t.depends_on, -1, NULL, NULL);
-        if (!atomic_load(&p->restore->failed) && !refuses_statement(p, &t)) {
-            perform(p, recv_ctx, &t);
+    for (size_t count; (count = take(p, run)) > 0;) {
+        const bool is_done = count > 1 && perform_group(p, recv_ctx, run, count);
+
+        for (struct turn *t = run; t < run + count; t++) {
+            if (!is_done) {
+                perform_singly(p, recv_ctx, t);
+            }
+            ls_spill_free(t->events);
+            ls_monitor_pass(&p->apply_order, t->seqno);
         }
-        ls_spill_free(t.events);
-        leave(p, &t);
-        ls_monitor_pass(&p->apply_order, t.seqno);
     }
+    free(run);
     ls_listen_break(p->restore->feed);
 }

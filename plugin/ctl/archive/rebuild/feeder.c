@@ -19,7 +19,7 @@
 #define BATCH_BYTES ((size_t)64 << 10)
 /* These two bound the memory. A larger write-set is sent in pieces, and is applied alone. */
 #define PIECE_BYTES ((size_t)4 << 20)
-#define WINDOW 64 /* write-sets in flight */
+#define WINDOW LS_FEED_OVERLAP_MAX /* write-sets in flight */
 
 struct ls_feeder {
     int connection;
@@ -27,14 +27,14 @@ struct ls_feeder {
     uint8_t *piece;
     struct ls_ctl_node *node;
     json_t *keyed; /* whether a table has a primary key, as asked since the last statement */
-    bool optimistic;
+    bool optimistic, applies_singly;
     struct ls_cert *index; /* NULL before the first rows */
     int64_t cut;
     int64_t seqnos[WINDOW]; /* of the last items; a ring */
     uint64_t parallel;      /* items since the last one that ran alone */
 };
 
-struct ls_feeder *ls_feeder_create(int connection, struct ls_ctl_node *n, bool optimistic)
+struct ls_feeder *ls_feeder_create(int connection, struct ls_ctl_node *n, const json_t *record)
 {
     struct ls_feeder *f = ls_alloc(sizeof(*f));
 
@@ -42,7 +42,8 @@ struct ls_feeder *ls_feeder_create(int connection, struct ls_ctl_node *n, bool o
                             .piece = ls_alloc(PIECE_BYTES),
                             .node = n,
                             .keyed = json_object(),
-                            .optimistic = optimistic};
+                            .optimistic = ls_ctl_json_true(record, "optimistic_pa"),
+                            .applies_singly = ls_ctl_json_true(record, "applies_singly")};
     return f;
 }
 
@@ -261,8 +262,10 @@ static enum ls_rc send_parts(struct ls_feeder *f, struct ls_history *h, struct l
 enum ls_rc ls_feeder_send_rows(struct ls_feeder *f, struct ls_history *h, bool replaces,
                                struct ls_error *err)
 {
-    const struct ls_feed_item item = {
-        .kind = LS_FEED_APPLY, .replaces = replaces, .seqno = h->transaction.seqno};
+    const struct ls_feed_item item = {.kind = LS_FEED_APPLY,
+                                      .replaces = replaces,
+                                      .goes_alone = f->applies_singly,
+                                      .seqno = h->transaction.seqno};
 
     LS_TRY(send_parts(f, h, item, err));
     if (!h->transaction.has_statement) {

@@ -12,8 +12,9 @@
 
 struct ls_feeder;
 
-/* Takes the connection. n is logged in to that server. optimistic: as cert.optimistic_pa. */
-struct ls_feeder *ls_feeder_create(int connection, struct ls_ctl_node *n, bool optimistic);
+/* Takes the connection. n is logged in to that server. record: the backup's, which says how to
+ * apply (server_settings.h). */
+struct ls_feeder *ls_feeder_create(int connection, struct ls_ctl_node *n, const json_t *record);
 void ls_feeder_destroy(struct ls_feeder *f); /* f may be NULL */
 
 /* These two send h->transaction, whose seqno is above all earlier ones. */

@@ -204,8 +204,7 @@ static enum ls_rc start_with_provider(struct ls_scratch *s, struct ls_error *err
     int connection = ls_listen_accept(listener, 0);
     ls_listen_close(listener);
     if (connection >= 0) {
-        s->feeder = ls_feeder_create(connection, s->node,
-                                     ls_ctl_json_true(s->backup->record, "optimistic_pa"));
+        s->feeder = ls_feeder_create(connection, s->node, s->backup->record);
     } else if (is_launched && rc != LS_E_INTERRUPTED) {
         rc = ls_error_set(err, LS_E_IO,
                           "mariadbd has not loaded a provider that can restore. Install the "

@@ -52,14 +52,19 @@ static json_t *read_variables(struct ls_ctl_node *n)
 static void record_appliers(const struct ls_ctl_node *n, json_t *record)
 {
     LS_AUTO char *option = ls_ctl_provider_option(n, "cert.optimistic_pa");
+    LS_AUTO char *grouping = ls_ctl_provider_option(n, "apply.groups");
     json_int_t threads = ls_ctl_json_number(n->variables, "wsrep_slave_threads", 1);
-    bool optimistic = false;
+    bool optimistic = false, groups = true;
 
     if (threads > 1 && option != NULL) {
         (void)ls_option_parse_bool(option, &optimistic);
     }
-    json_object_update_new(
-        record, json_pack("{s:I, s:b}", "appliers", threads, "optimistic_pa", optimistic));
+    if (grouping != NULL) {
+        (void)ls_option_parse_bool(grouping, &groups);
+    }
+    json_object_update_new(record,
+                           json_pack("{s:I, s:b, s:b}", "appliers", threads, "optimistic_pa",
+                                     optimistic, "applies_singly", !groups));
 }
 
 /* mariabackup records the plugins for encryption and compression. */

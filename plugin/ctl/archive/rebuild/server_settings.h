@@ -3,7 +3,8 @@
  *
  * In backup.json, `variables` has them all, `settings` the options to start a server with, and
  * `plugins` their libraries. Release 0.2.0 writes and reads only `settings`. `appliers` and
- * `optimistic_pa` say how the node applied in parallel; releases up to 0.4.0 lack them. */
+ * `optimistic_pa` say how the node applied in parallel; releases up to 0.4.0 lack them.
+ * `applies_singly` is true for apply.groups=no. */
 #ifndef LS_CTL_ARCHIVE_REBUILD_SERVER_SETTINGS_H
 #define LS_CTL_ARCHIVE_REBUILD_SERVER_SETTINGS_H
 
