@@ -1,4 +1,5 @@
-"""`run --beats`: clients that make the cluster commit in batches (rule 69), and the proof that it did."""
+"""`run --beats` and `--groups`: clients that make the cluster commit in batches (rule 69) and apply in groups (rule 73),
+and the proof that it did."""
 
 import time
 
@@ -7,6 +8,7 @@ from workload import Client, Shared
 
 FILLERS = 8  # on each node
 LEAST_BATCHED = 1000
+BATCHED, GROUPED, SAVEPOINTS = "lockstep_batched_writesets", "lockstep_apply_grouped_writesets", "Com_savepoint"
 
 
 class Filler(Client):
@@ -17,15 +19,19 @@ class Filler(Client):
 
 
 class Counter(Client):
-    """Sums the growth of its node's lockstep_batched_writesets, which a restart sets back."""
+    """Sums the growth of its node's counters, which a restart sets back."""
 
-    batched = last = 0
+    def __init__(self, *args: object) -> None:
+        super().__init__(*args)
+        self.sums = dict.fromkeys((BATCHED, GROUPED, SAVEPOINTS), 0)
+        self.last = dict(self.sums)
 
     def step(self) -> None:
         try:
-            now = int(self.connection.execute("SHOW GLOBAL STATUS LIKE 'lockstep_batched_writesets'")[0][1])
-            self.batched += max(now - self.last, 0)
-            self.last = now
+            for name in self.sums:
+                now = int(self.connection.execute(f"SHOW GLOBAL STATUS LIKE '{name}'")[0][1])
+                self.sums[name] += max(now - self.last[name], 0)
+                self.last[name] = now
         except (SqlError, IndexError):
             self.drop()
         time.sleep(0.2)
@@ -39,6 +45,6 @@ def make_clients(shared: Shared, sockets: dict[int, str]) -> list[Client]:
             for node, socket in sockets.items() for kind in [Counter] + [Filler] * FILLERS]
 
 
-def batched(clients: list[Client]) -> int:
-    """By the node that has batched most. A leader counts the write-sets of its followers again."""
-    return max(client.batched for client in clients if isinstance(client, Counter))
+def most(clients: list[Client], name: str) -> int:
+    """By the node that has counted most. A leader counts the batched write-sets of its followers again."""
+    return max(client.sums[name] for client in clients if isinstance(client, Counter))

@@ -28,6 +28,7 @@ class Shared:
         self.numbers = itertools.count()
         self.appends = 0
         self.over = False
+        self.has_savepoints = False
 
     def key(self, rng):
         return self.appends // (KEYS * KEY_APPENDS) * KEYS + rng.randrange(KEYS)
@@ -92,6 +93,8 @@ class Client(threading.Thread):
         committing = False
         try:
             self.connection.execute("BEGIN")
+            if self.shared.has_savepoints:
+                self.connection.execute("SAVEPOINT s")
             body(self.connection.execute)
             committing = True
             self.connection.execute("COMMIT")

@@ -10,7 +10,7 @@ import pymysql
 
 from sqlgen.node import error_of, query
 
-from .stage import GATE, MARK
+from .stage import GATE, MARK, PLUG
 
 CHANCE = 0.02  # seconds that an applier gets to run a write-set too early
 PATIENCE = 0.1  # seconds after which a transaction on a held node counts as blocked by the applier's locks
@@ -35,6 +35,8 @@ class Client(threading.Thread):
             gate = race.gate if number == 0 and race.held else None
             mark = f"INSERT INTO {GATE if gate in ('first', 'last') else MARK} VALUES ({self.mark})"
             body = [mark, *self.statements] if gate == "first" else [*self.statements, mark]
+            if stage.forms_groups:
+                body = [sql for statement in body for sql in ("SAVEPOINT s", statement)]
             self.statements = ["BEGIN", *body, "COMMIT"]
         # A retry would hide a false conflict.
         settings = {**DEFAULTS, "wsrep_retry_autocommit": int(race.kind() == "concurrent"), **self.transaction.settings}
@@ -87,6 +89,8 @@ class Run:
                 query(stage.connection(node, "gate"), f"LOCK TABLES {GATE} WRITE")
             if race.held and race.gate == "ahead":
                 query(stage.connection(origin, "setup"), f"INSERT INTO {GATE} VALUES ({next_mark(stage)})")
+            if race.held and stage.forms_groups:
+                self.occupy_appliers(origin)
             for client in self.clients:
                 self.send(client, origin)
             time.sleep(CHANCE)
@@ -100,6 +104,16 @@ class Run:
         stage.settle()
         if any("wsrep_trx_fragment_size" in transaction.settings for transaction in race.transactions):
             stage.settle_streams()
+
+    def occupy_appliers(self, origin: int) -> None:
+        """Keeps the race in the queues of the held nodes, behind a write-set that its first one can join.
+
+        A table without a key is updated alone, so no transaction of the race has an earlier dependency than another."""
+        connection = self.stage.connection(origin, "setup")
+        query(connection, f"INSERT INTO {GATE} VALUES ({next_mark(self.stage)})")
+        for _ in range(int(query(connection, "SELECT @@wsrep_slave_threads")[0][0])):
+            query(connection, f"UPDATE {PLUG} SET n = n + 1")
+        query(connection, f"INSERT INTO {MARK} VALUES ({next_mark(self.stage)})")
 
     def close_stream(self):
         """Lets an open stream commit, once the appliers have had their chance to meet its rows."""

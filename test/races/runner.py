@@ -18,7 +18,8 @@ VOTE = re.compile(r"initiates vote on")
 
 
 class Runner:
-    def __init__(self, cluster, out, timeout, is_verbose):
+    def __init__(self, cluster, out, timeout, is_verbose, forms_groups=False):
+        self.forms_groups, self.grouped_races = forms_groups, 0
         self.cluster, self.out, self.timeout, self.is_verbose = cluster, out, timeout, is_verbose
         self.started = time.monotonic()
         self.groups = defaultdict(list)  # title -> names of cases
@@ -27,7 +28,7 @@ class Runner:
 
     def run(self, name, binlog, steps_on):
         """`steps_on` takes the stage, and returns the steps."""
-        stage = Stage(self.cluster.provide(binlog), self.timeout)
+        stage = Stage(self.cluster.provide(binlog), self.timeout, self.forms_groups)
         case = Case(name, binlog, [])  # the statements so far, and the race that is running
         titles, story, run = set(), [], None
         try:
@@ -70,9 +71,11 @@ class Runner:
         self.races[run.race.kind()] += 1
         stage.single  # reads the rows that the race starts from
         offsets = [(node, node.log_size()) for node in stage.nodes.values()]
+        grouped = stage.grouped() if self.forms_groups else 0
         run.play()
         if stage.health.is_broken():
             raise Stuck("a node has left")
+        self.grouped_races += self.forms_groups and stage.grouped() > grouped
         logs = "\n".join(node.log_since(offset) for node, offset in offsets)
         verdict = Verdict(stage, run, logs)
         self.notes.update(verdict.notes)
@@ -117,5 +120,7 @@ class Runner:
             print(f"counted apart: {count} x {note}")
         kinds = ", ".join(f"{count} {kind}" for kind, count in sorted(self.races.items()))
         print(f"{self.races.total()} races ({kinds or 'none'})")
+        if self.forms_groups:
+            print(f"{self.grouped_races} of them were applied in groups")
         print(f"{(time.monotonic() - self.started) / 60:.1f} min, {self.cluster.starts} clusters")
         print(f"{self.passed + self.failed} cases: {self.passed} passed, {self.failed} failed")

@@ -12,7 +12,7 @@ from . import catalog, contents
 from .case import DATABASES
 from .single import Single
 
-GATE, MARK = "races_gate.gate", "races_gate.mark"
+GATE, MARK, PLUG = "races_gate.gate", "races_gate.mark", "races_gate.plug"
 COMMON = "time_zone = '+00:00', system_versioning_alter_history = KEEP"
 LOCAL = "wsrep_on = OFF, sql_log_bin = OFF"
 RESTORING = "foreign_key_checks = 0, @restoring = 1"
@@ -24,7 +24,8 @@ class Stuck(Exception):
 
 
 class Stage:
-    def __init__(self, nodes, timeout):
+    def __init__(self, nodes, timeout, forms_groups=False):
+        self.forms_groups = forms_groups
         self.nodes, self.timeout = dict(enumerate(nodes, 1)), timeout
         self.health = Oracle(nodes, timeout)
         self.connections = {}
@@ -40,6 +41,8 @@ class Stage:
                 query(connection, f"CREATE DATABASE {database}")
             for table in (GATE, MARK):
                 query(connection, f"CREATE TABLE {table} (id INT PRIMARY KEY)")
+            if self.forms_groups:
+                query(connection, f"CREATE TABLE {PLUG} SELECT 0 AS n")
         self.settle()
 
     def end(self):
@@ -57,6 +60,11 @@ class Stage:
 
     def seqno(self, node):
         return int(query(self.connection(node, "status"), "SHOW GLOBAL STATUS LIKE 'wsrep_last_committed'")[0][1])
+
+    def grouped(self) -> int:
+        """Returns how many write-sets the nodes have applied in groups."""
+        sql = "SHOW GLOBAL STATUS LIKE 'lockstep_apply_grouped_writesets'"
+        return sum(int(count) for node in self.nodes for _, count in query(self.connection(node, "status"), sql))
 
     def wait_for(self, condition, what):
         started = time.monotonic()

@@ -2,7 +2,7 @@
 # Starts three nodes, prints their directory, password and pids, and keeps them until its input ends.
 # With the argument "binlog" they have binary logs. With further arguments, which are lines for their option files, they
 # are ready for faults. Each line of the input is then one of the functions do_*, and the answer is its code and the pids.
-# An argument such as 2:LINE is for that node alone.
+# An argument such as 2:LINE is for that node alone. WITH_STATUS=yes gives any nodes the status plugin.
 set -u
 . "$(dirname "$0")/../../scripts/lib/cluster.sh"
 . "$LS_ROOT/test/cluster/ctl.sh"
@@ -27,6 +27,7 @@ tmpdir_make() {
 begin() {
     local i
     work_begin || return 1
+    [ $# -gt 0 ] || [ -z "${WITH_STATUS:-}" ] || with_plugin || return 1
     [ $# -gt 0 ] || { cluster_start 3; return; }
     [ ! -r "$(dirname "$PROVIDER")/lockstep_status.so" ] || with_plugin || return 1 # for lockstep_fulltext_repair
     NODE_PRELOAD=$LS_WORK/slow_atan.so
