@@ -287,8 +287,7 @@ static size_t apply_group(const struct run *run, void *recv_ctx, wsrep_bool_t *e
     } else {
         if (!ok && !atomic_load(&p->state.inconsistent)) {
             ls_error_log("Failed to apply write set: %lld", (long long)r.seqno);
-            ls_fatal_diverge(p,
-                             "a write-set that the other nodes applied has failed on this node");
+            ls_fatal_diverge(p, "a write-set that the other nodes applied has failed on this node");
         }
         *exit_loop = exits;
         finish(run, count, &r);

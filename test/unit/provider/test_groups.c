@@ -136,7 +136,8 @@ static void put_query(struct events *e, const char *text, bool has_settings)
 {
     uint8_t plain[LS_EVENT_MADE_MAX];
     size_t size = ls_event_make_timed_query(0, 0, 0, text, plain);
-    void *own = has_settings ? ls_rewrite_settings(plain, size, (struct ls_piece){"", 1}, &size) : NULL;
+    void *own =
+        has_settings ? ls_rewrite_settings(plain, size, (struct ls_piece){"", 1}, &size) : NULL;
 
     put(e, own != NULL ? own : plain, size);
     free(own);
@@ -187,9 +188,9 @@ static bool accepts(struct events e)
 static void only_whole_statements_are_accepted(void **state)
 {
     static const char *const refused[] = {
-        "",           "^^ ## ",          "a1 ",          "a1 +1 ",       "a1 +2.",
-        "+1.",        "a1 +1.+1.",       "a1 +1.a1 ",    "x1 +1.",       "a1 x2 +1.",
-        "a1 b1 +1.",  "a1 +1 b2 +2.",    "a1 +1 ^^ +1.", "a1 +1.x1 +1.",
+        "",          "^^ ## ",       "a1 ",          "a1 +1 ",       "a1 +2.",
+        "+1.",       "a1 +1.+1.",    "a1 +1.a1 ",    "x1 +1.",       "a1 x2 +1.",
+        "a1 b1 +1.", "a1 +1 b2 +2.", "a1 +1 ^^ +1.", "a1 +1.x1 +1.",
     };
     struct events e = make("^^ ## a1 b2 a1 +1 -2.^^ ## a1 *1.^^ ");
 
