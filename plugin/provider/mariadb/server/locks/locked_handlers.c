@@ -5,14 +5,14 @@
 
 #include <stdatomic.h>
 
-#define PLACES 1021 /* a prime, because handlers are aligned */
+#define HANDLERS_MAX 1021 /* a prime, because handlers are aligned */
 
-static const void *_Atomic handlers[PLACES];
+static const void *_Atomic handlers[HANDLERS_MAX];
 static atomic_int count;
 
 static bool replace(const void *handler, const void *old, const void *new)
 {
-    const void *_Atomic *place = &handlers[(uintptr_t)handler % PLACES];
+    const void *_Atomic *place = &handlers[(uintptr_t)handler % HANDLERS_MAX];
 
     return atomic_load(place) == old && atomic_compare_exchange_strong(place, &old, new);
 }
