@@ -15,7 +15,8 @@ lists every node that a cluster can have, so that another number of nodes restar
 {{- /* The pod is not started as root. */}}
 {{- $text = regexReplaceAllLiteral "(?s)    # as in Debian.*local0 notice\n" $text "" }}
 {{- $changes := dict
-  "maxconn 4000" (printf "maxconn %d\n    nbthread 2" (int .Values.proxy.maxConnections))
+  "maxconn 4000" (printf "maxconn %d" (int .Values.proxy.maxConnections))
+  "maxconn 8200" (printf "maxconn %d\n    nbthread 2" (add 200 (mul 2 .Values.proxy.maxConnections)))
   "mode tcp" "mode tcp\n    option tcpka"
   "timeout connect 2s" "timeout connect 1s"
   "timeout client  1h" "timeout client  24h"
@@ -42,6 +43,7 @@ resolvers cluster
 
 frontend probe
     bind "${POD_IP}:8404"
+    maxconn 50
     mode http
     monitor-uri /ready
 {{ end }}

@@ -13,6 +13,7 @@
 #include <inttypes.h>
 #include <mysqld_error.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #define POLL_US 200000   /* InnoDB refreshes INNODB_TRX only after 100 ms without a reader */
@@ -79,6 +80,7 @@ struct handover {
     int64_t open, busy, awaited; /* at the last look */
     json_t *hosts;               /* for each host in PROCESSLIST, whether it is a proxy's */
     char unresolved[256];        /* the last of them that has no address on this machine */
+    bool is_blind; /* to connections under the PROXY protocol */
     json_t *work;                /* for each id, its last busy row within the grace */
     json_t *rests;   /* for each id, its last query, and since when it is seen idle after it */
     json_t *beacons; /* descriptors of LS_DISABLED_WAIT_BEACON */
@@ -145,6 +147,33 @@ static bool is_from(const json_t *proxies, const char *client, struct handover *
     return json_is_true(json_object_get(h->hosts, host));
 }
 
+/* Under the PROXY protocol, PROCESSLIST has the host and the port of the proxy's client. No socket
+ * of the server has that port as its peer, except by chance; the proxy then closes the session. */
+static bool is_relayed(const json_t *direct_ports, const char *client)
+{
+    const char *colon = strrchr(client, ':');
+    bool found = colon == NULL;
+
+    LS_EACH_JSON (port, direct_ports) {
+        found = found || json_integer_value(port) == strtol(colon + 1, NULL, 10);
+    }
+    return !found;
+}
+
+static bool is_of_proxy(const struct ls_ctl_node *n, const json_t *port, const char *client,
+                        struct handover *h)
+{
+    const json_t *direct_ports = json_object_get(port, "direct_ports");
+
+    if (ls_ctl_variable(n, "proxy_protocol_networks")[0] != '\0') {
+        if (direct_ports != NULL && is_relayed(direct_ports, client)) {
+            return true;
+        }
+        h->is_blind |= direct_ports == NULL;
+    }
+    return is_from(json_object_get(port, "proxies"), client, h);
+}
+
 static bool have_same(const json_t *a, const json_t *b, const char *column)
 {
     const char *value = ls_ctl_json_get(a, column);
@@ -207,7 +236,7 @@ static bool hand_over_idle(struct ls_ctl_node *n, struct handover *h)
         const char *id = ls_ctl_json_get(row, "id");
 
         if (json_object_get(seen, id) != NULL ||
-            !is_from(json_object_get(port, "proxies"), ls_ctl_json_get(row, "host"), h)) {
+            !is_of_proxy(n, port, ls_ctl_json_get(row, "host"), h)) {
             continue;
         }
         json_object_set_new(seen, id, json_true());
@@ -238,6 +267,12 @@ bool ls_clients_hand_over(struct ls_ctl_node *n, int64_t *closed, int64_t *busy)
     ok = ok && ls_ctl_refresh(n) && hand_over_idle(n, &h); /* the node's count was read first */
     *closed += h.closed + h.closed_by_node;
     *busy = h.busy;
+    if (ok && h.is_blind) {
+        snprintf(n->error, sizeof(n->error),
+                 "under the PROXY protocol it cannot tell them from its direct connections, which "
+                 "are too many, or its release is too old");
+        return false;
+    }
     if (ok && h.unresolved[0] != '\0') {
         snprintf(n->error, sizeof(n->error),
                  "the client host '%s' has no address on this machine, and may be a proxy. Next "

@@ -8,6 +8,7 @@
 
 #include "wsrep/os/address.h"
 #include "wsrep/os/clock.h"
+#include "wsrep/os/tcp_peers.h"
 #include "wsrep/os/thread.h"
 
 #include <stdatomic.h>
@@ -15,6 +16,7 @@
 
 #define PROXIES 16
 #define ADDRESS_SIZE 48
+#define DIRECT_PORTS 200 /* as many fit into a status variable */
 #define FORGET_US 10000000 /* a proxy that has not checked for so long is none */
 #define SETTLE_US 7000000  /* a former writer's grace, and a proxy's checks after it */
 /* Until then a proxy may not know of the move, and a client that connects for one request leaves.
@@ -31,9 +33,17 @@ struct proxy {
     int64_t checked_us; /* 0: the place is free */
 };
 
+/* The peer ports of the sockets that led to no proxy, when the role had ended. */
+struct direct_ports {
+    uint64_t until_id; /* of that move; 0: they were never listed */
+    size_t count;      /* above DIRECT_PORTS: they are too many, or unknown */
+    uint16_t at[DIRECT_PORTS];
+};
+
 /* The server loads one provider at a time. */
 static ls_mutex lock = LS_MUTEX_STATIC;
 static struct {
+    struct direct_ports direct;
     struct proxy proxies[PROXIES];
     bool is_writer, has_ids;
     uint64_t after_id, until_id;
@@ -122,9 +132,9 @@ void ls_proxy_clients_follow(bool is_writer, bool other_is_writer)
 
 void ls_proxy_clients_note_commit(void)
 {
-    const char *address = atomic_load(&watches_commits) ? ls_connections_own_address() : NULL;
+    char address[ADDRESS_SIZE];
 
-    if (address == NULL) {
+    if (!atomic_load(&watches_commits) || !ls_connections_own_address(address, sizeof(address))) {
         return;
     }
     int64_t now_us = ls_clock_us();
@@ -149,9 +159,9 @@ void ls_proxy_clients_hand_over(void)
     ls_mutex_lock(&lock);
     bool is_due = id > known.after_id && id <= known.leaving_id;
     ls_mutex_unlock(&lock);
-    const char *address = is_due ? ls_connections_own_address() : NULL;
+    char address[ADDRESS_SIZE];
 
-    if (address != NULL && ls_proxy_clients_come_from(address) &&
+    if (is_due && ls_connections_own_address(address, sizeof(address)) && ls_proxy_clients_come_from(address) &&
         ls_statement_end_leaves_client_idle() && ls_client_socket_close_after_answer()) {
         ls_mutex_lock(&lock);
         known.closed++;
@@ -166,6 +176,40 @@ bool ls_proxy_clients_are_split(void)
                  ls_clock_us() - known.last_stray_us < QUIET_US;
     ls_mutex_unlock(&lock);
     return split;
+}
+
+static void note_peer(void *ctx, const char *address, uint16_t port)
+{
+    struct direct_ports *direct = ctx;
+
+    if (!ls_proxy_clients_come_from(address) && direct->count++ < DIRECT_PORTS) {
+        direct->at[direct->count - 1] = port;
+    }
+}
+
+/* Lists them once for each move, since the connections in question all existed then. NULL: this
+ * node is the writer, or they are not known. */
+static json_t *list_direct_ports(void)
+{
+    ls_mutex_lock(&lock);
+    struct direct_ports direct = known.direct;
+    const uint64_t until_id = known.is_writer ? 0 : known.until_id;
+    ls_mutex_unlock(&lock);
+    if (until_id != 0 && direct.until_id != until_id) {
+        direct = (struct direct_ports){.until_id = until_id};
+        if (!ls_tcp_peers_each(note_peer, &direct)) {
+            direct.count = SIZE_MAX;
+        }
+        ls_mutex_lock(&lock);
+        known.direct = direct;
+        ls_mutex_unlock(&lock);
+    }
+    json_t *ports = until_id != 0 && direct.count <= DIRECT_PORTS ? json_array() : NULL;
+
+    for (size_t i = 0; ports != NULL && i < direct.count; i++) {
+        json_array_append_new(ports, json_integer(direct.at[i]));
+    }
+    return ports;
 }
 
 json_t *ls_proxy_clients_of_writer(void)
@@ -186,5 +230,8 @@ json_t *ls_proxy_clients_of_writer(void)
     }
     ls_mutex_unlock(&lock);
     json_decref(addresses);
+    if (json_object_get(found, "until") != NULL) {
+        json_object_set_new(found, "direct_ports", list_direct_ports());
+    }
     return found;
 }

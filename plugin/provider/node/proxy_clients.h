@@ -33,6 +33,8 @@ bool ls_proxy_clients_are_split(void);
 /* Describes the connections that proxies opened while this node was last the writer, for
  * json_decref(): those from the addresses `proxies` with ids above `after`, and up to `until` if
  * the role has ended. A proxy sends no readers to the writer while it has another node for them.
+ * Under the PROXY protocol the server shows other addresses and ports. Such a connection is known
+ * by a port that is not among `direct_ports`, which is absent if those are too many.
  * `closed` counts those that were handed over. NULL: there are none. */
 json_t *ls_proxy_clients_of_writer(void);
 

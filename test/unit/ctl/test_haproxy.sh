@@ -18,7 +18,13 @@ same "other ports of the proxy" ":3307 abns@lockstep-3307 :3306 :81" \
     "$(config a=10.0.0.1 --write-port=3307 --read-port=3306 --stats-port=81 | sed -n 's/^    bind //p' | xargs)"
 same "and its checks of itself follow" "" "$(config a=10.0.0.1 --write-port=13306 | grep lockstep-3306)"
 same "a proxy that is not started as root" "" "$(config a=10.0.0.1 --distribution=none | grep -E '^ *(user|group|chroot|stats socket) ')"
-same "RHEL has no /run/haproxy" "    stats socket /var/lib/haproxy/stats" "$(config a=10.0.0.1 --distribution=RHEL | grep 'stats socket')"
+same "RHEL has no /run/haproxy" "    stats socket /var/lib/haproxy/stats mode 600 level admin" "$(config a=10.0.0.1 --distribution=RHEL | grep 'stats socket')"
+same "the PROXY protocol is for the nodes alone" "3 of 4" \
+    "$(config a=10.0.0.1 --proxy-protocol | awk '$1 == "server" { all++; n += /10.0.0.1:3306 send-proxy-v2$/ } END { print n " of " all }')"
+same "the ports cannot use up the proxy's connections" yes \
+    "$(config a=10.0.0.1 | awk '$1 == "bind" && $2 ~ /^:/ { ports++ } $1 == "maxconn" { if (all) { sum += $2; ports-- } else all = $2 }
+        END { if (ports == 0 && all - sum > 100) print "yes" }')"
+same "a running proxy takes no name" 2 "$(config a=a.example --runtime 2>/dev/null; echo $?)"
 
 for wrong in db1 =10.0.0.1 a= 'a b=10.0.0.1' 'a=10.0.0.1 backup' $'a=x\nglobal' a=0.0.0.0 a=x:0 a=x:70000 'a=x#y' \
     --write-port=0 --health-port=70000 --read-port=3306 --distribution=other; do

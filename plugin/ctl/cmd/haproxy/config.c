@@ -11,6 +11,8 @@
 
 #define WORD "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789._:-"
 #define SERVER "    server db"
+#define DEFAULTS "    default-server"
+#define PROXY_HEADER " send-proxy-v2"
 #define SELF "abns@lockstep-"
 
 extern const char ls_haproxy_example[];
@@ -26,7 +28,7 @@ static const char rhel[] = "    # as in RHEL's own file. These need a start as r
                            "    user haproxy\n"
                            "    group haproxy\n"
                            "    chroot /var/lib/haproxy\n"
-                           "    stats socket /var/lib/haproxy/stats\n"
+                           "    stats socket /var/lib/haproxy/stats mode 600 level admin\n"
                            "    log 127.0.0.1 local2 notice\n";
 
 const char *ls_haproxy_confinement(const char *distribution)
@@ -88,7 +90,7 @@ static void add_servers(struct ls_ctl_buf *out, const struct ls_haproxy_server *
         if (s->health_port != LS_HAPROXY_HEALTH_PORT) {
             ls_ctl_buf_add(out, " port %u", s->health_port);
         }
-        ls_ctl_buf_add(out, "\n");
+        ls_ctl_buf_add(out, "%s\n", s->gets_proxy_header ? PROXY_HEADER : "");
     }
 }
 
@@ -135,6 +137,50 @@ char *ls_haproxy_config(struct ls_haproxy_server *servers, size_t count,
             add_servers(&out, servers, count);
         }
         in_list = is_server;
+    }
+    return out.text;
+}
+
+/* HAProxy takes a new server for healthy until it has checked it, hence the weight 0. A server that
+ * exists keeps its sessions. */
+static void add_commands(struct ls_ctl_buf *out, const char *backend, const char *options,
+                         const struct ls_haproxy_server *s, bool second_part)
+{
+    LS_AUTO char *id = ls_ctl_format("%s/%s", backend, s->name);
+    char address[LS_HOST_SIZE + 8];
+
+    if (second_part) {
+        ls_ctl_buf_add(out, "set weight %s 1\n", id);
+        return;
+    }
+    (void)ls_address_format(s->sql.host, s->sql.port, address, sizeof(address));
+    ls_ctl_buf_add(out, "add server %s %s%s port %u weight 0%s\n", id, address, options,
+                   s->health_port, s->gets_proxy_header ? PROXY_HEADER : "");
+    ls_ctl_buf_add(out, "set server %s addr %s port %u\n", id, s->sql.host, s->sql.port);
+    ls_ctl_buf_add(out, "enable health %s; enable server %s\n", id, id);
+}
+
+/* An added server inherits no default-server, so it gets those of the file's sections. */
+char *ls_haproxy_commands(struct ls_haproxy_server *servers, size_t count, bool second_part)
+{
+    LS_AUTO char *example = ls_ctl_format("%s", ls_haproxy_example);
+    const char *backend = NULL, *shared = "", *own = "";
+    struct ls_ctl_buf out = {0};
+
+    order(servers, count);
+    for (char *rest = example, *line; (line = strsep(&rest, "\n")) != NULL;) {
+        if (line[0] >= 'a' && strchr(line, ' ') != NULL) {
+            backend = strchr(line, ' ') + 1;
+            own = "";
+        } else if (strncmp(line, DEFAULTS, strlen(DEFAULTS)) == 0) {
+            *(backend == NULL ? &shared : &own) = line + strlen(DEFAULTS);
+        } else if (strncmp(line, SERVER "1 ", strlen(SERVER "1 ")) == 0) {
+            LS_AUTO char *options = ls_ctl_format("%s%s", shared, own);
+
+            for (size_t i = 0; i < count; i++) {
+                add_commands(&out, backend, options, &servers[i], second_part);
+            }
+        }
     }
     return out.text;
 }

@@ -10,6 +10,7 @@ struct ls_haproxy_server {
     char name[LS_HOST_SIZE];
     struct ls_address sql;
     uint16_t health_port;
+    bool gets_proxy_header;
 };
 
 struct ls_haproxy_ports {
@@ -27,5 +28,10 @@ bool ls_haproxy_is_word(const char *text);
  * and sorts the servers by them, so that all nodes print the same list of fallbacks. */
 char *ls_haproxy_config(struct ls_haproxy_server *servers, size_t count,
                         struct ls_haproxy_ports ports, const char *confinement);
+
+/* Returns commands for the admin socket of a proxy that runs such a file, for free(). The first
+ * part adds the servers that it lacks, without clients, and corrects the addresses of the others.
+ * The second gives them clients, and must wait until they are checked. The hosts must be numeric. */
+char *ls_haproxy_commands(struct ls_haproxy_server *servers, size_t count, bool second_part);
 
 #endif

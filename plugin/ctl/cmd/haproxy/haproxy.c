@@ -1,4 +1,5 @@
 /* lockstepctl haproxy. */
+#include "plugin/ctl/cli/interrupt.h"
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/cluster/cluster.h"
 #include "plugin/ctl/cluster/facts.h"
@@ -13,9 +14,11 @@
 
 #define SQL_PORT 3306
 #define UNSET (-1)
+#define CHECKED_US 5000000 /* a proxy's check of a new server has passed or failed by then */
 
 static int64_t write_port = 3306, read_port = 3307, stats_port = 8404, health_port = UNSET;
 static const char *distribution;
+static bool proxy_protocol, at_runtime;
 
 static const struct ls_ctl_option options[] = {
     {"write-port", "PORT", "The proxy's port for writes. Default: 3306.", .number = &write_port},
@@ -28,6 +31,15 @@ static const struct ls_ctl_option options[] = {
      "Whose user, chroot and log the proxy keeps: `debian`, `rhel`, or `none` for one that is not "
      "started as root, as in a container. Default: that of this machine.",
      .text = &distribution},
+    {"proxy-protocol", NULL,
+     "Tell the nodes each client's address, so that accounts can be bound to it. The nodes need the "
+     "proxies' addresses in `proxy_protocol_networks`.",
+     .flag = &proxy_protocol},
+    {"runtime", NULL,
+     "Print commands for the admin socket of a running proxy instead. They add the nodes that it "
+     "lacks and correct addresses, and close no session. Pipe them there, because the command "
+     "pauses while the proxy checks new nodes. Needs HAProxy 2.6.",
+     .flag = &at_runtime},
     {0}};
 
 struct servers {
@@ -44,7 +56,8 @@ static struct ls_haproxy_server *add_server(struct servers *all, int64_t reporte
 {
     all->at = ls_resize_array(all->at, all->count + 1, sizeof(*all->at));
     all->at[all->count] = (struct ls_haproxy_server){
-        .health_port = (uint16_t)(health_port != UNSET ? health_port : reported_health_port)};
+        .health_port = (uint16_t)(health_port != UNSET ? health_port : reported_health_port),
+        .gets_proxy_header = proxy_protocol};
     return &all->at[all->count++];
 }
 
@@ -100,6 +113,26 @@ static enum ls_ctl_exit add_member(const struct ls_ctl_node *n, const struct ls_
     return LS_CTL_OK;
 }
 
+/* A server refuses every connection that begins with a header which it does not expect. */
+static enum ls_ctl_exit check_networks(const struct ls_ctl_node *n)
+{
+    const bool expects = ls_ctl_variable(n, "proxy_protocol_networks")[0] != '\0';
+
+    if (proxy_protocol && !expects) {
+        return ls_ctl_fail(LS_CTL_REFUSED,
+                           "%s does not accept the PROXY protocol, and would refuse all clients of "
+                           "the proxy. First run 'lockstepctl set "
+                           "proxy_protocol_networks=ADDRESS,...' with the proxies' addresses",
+                           n->name);
+    }
+    if (!proxy_protocol && expects) {
+        ls_ctl_warn("%s has proxy_protocol_networks. If this proxy is to tell it the clients' "
+                    "addresses, add --proxy-protocol",
+                    n->name);
+    }
+    return LS_CTL_OK;
+}
+
 static enum ls_ctl_exit read_members(struct servers *all)
 {
     LS_AUTO_NODE struct ls_ctl_node *n = ls_ctl_open_first();
@@ -113,6 +146,7 @@ static enum ls_ctl_exit read_members(struct servers *all)
                            "give each node as NAME=HOST",
                            n->name);
     }
+    LS_TRY(check_networks(n));
     LS_AUTO_MEMBERS members = ls_ctl_expected(n);
 
     LS_EACH_MEMBER (m, &members) {
@@ -124,6 +158,39 @@ static enum ls_ctl_exit read_members(struct servers *all)
 static bool is_port(int64_t number)
 {
     return number > 0 && number <= UINT16_MAX;
+}
+
+static void say_lines(char *text)
+{
+    for (char *rest = text, *line; (line = strsep(&rest, "\n")) != NULL && rest != NULL;) {
+        ls_ctl_say(LS_CTL_PLAIN, "%s", line);
+    }
+}
+
+static enum ls_ctl_exit say_commands(struct servers *all)
+{
+    for (size_t i = 0; i < all->count; i++) {
+        if (!ls_address_is_numeric(all->at[i].sql.host)) {
+            return ls_ctl_fail(LS_CTL_USAGE,
+                               "A running proxy resolves no name, such as %s. Give each node as "
+                               "NAME=ADDRESS, or reload the proxy",
+                               all->at[i].sql.host);
+        }
+    }
+    LS_AUTO char *first = ls_haproxy_commands(all->at, all->count, false);
+    LS_AUTO char *second = ls_haproxy_commands(all->at, all->count, true);
+
+    ls_ctl_print_json(json_pack("{s:[s, s]}", "commands", first, second));
+    ls_ctl_say(LS_CTL_PLAIN, "prompt"); /* keeps the socket open */
+    say_lines(first);
+    (void)fflush(stdout);
+    if (!ls_ctl_sleep(CHECKED_US)) {
+        return ls_ctl_fail(LS_CTL_STOPPED, "Interrupted. New nodes get no clients until you run "
+                                           "this command again");
+    }
+    say_lines(second);
+    ls_ctl_say(LS_CTL_PLAIN, "quit");
+    return LS_CTL_OK;
 }
 
 static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
@@ -145,14 +212,15 @@ static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
         return ls_ctl_fail(LS_CTL_USAGE, "--distribution is debian, rhel or none");
     }
     LS_TRY(arguments->count > 0 ? read_arguments(arguments, &all) : read_members(&all));
+    if (at_runtime) {
+        return say_commands(&all);
+    }
     struct ls_haproxy_ports ports = {(uint16_t)write_port, (uint16_t)read_port,
                                      (uint16_t)stats_port};
     LS_AUTO char *text = ls_haproxy_config(all.at, all.count, ports, confinement);
 
     ls_ctl_print_json(json_pack("{s:s}", "configuration", text));
-    for (char *rest = text, *line; (line = strsep(&rest, "\n")) != NULL && rest != NULL;) {
-        ls_ctl_say(LS_CTL_PLAIN, "%s", line);
-    }
+    say_lines(text);
     return LS_CTL_OK;
 }
 
@@ -167,7 +235,7 @@ const struct ls_ctl_command ls_ctl_haproxy_command = {
         "and again after `join`, `remove` or `move`.\n\n"
         "With arguments it lists those nodes, and connects to none. Use that if the proxy reaches "
         "the nodes at other addresses than they announce.\n\n"
-        "It needs no privilege. The exit code is 4 without quorum. The JSON has `configuration`.",
+        "It needs no privilege. The exit code is 4 without quorum, or if the node does not accept the PROXY protocol. The JSON has `configuration`, or the two parts of the `commands`.",
     .options = options,
     .flags = LS_CTL_CONNECTS,
     .run = run,

@@ -6,6 +6,7 @@
 #include "plugin/provider/mariadb/server/locks/lock_holders.h"
 #include "plugin/provider/mariadb/server/locks/lock_waits.h"
 #include "plugin/provider/mariadb/server/locks/table_locks.h"
+#include "plugin/provider/mariadb/server/session/client_socket.h"
 
 #include <string.h>
 
@@ -123,6 +124,18 @@ struct comparison {
     struct ls_blocker_address *address;
 };
 
+/* A client of a proxy has the proxy's address, also under the PROXY protocol. */
+static bool read_origin(void *connection, char out[LS_CLIENT_IP_SIZE])
+{
+    const bool is_known = ls_client_address(connection, out);
+    char peer[LS_CLIENT_IP_SIZE];
+
+    if (out[0] != '\0' && ls_client_socket_peer(connection, peer, sizeof(peer))) {
+        memcpy(out, peer, sizeof(peer));
+    }
+    return is_known;
+}
+
 static int read_address(void *ticket, void *arg, bool granted)
 {
     struct comparison *c = arg;
@@ -132,7 +145,7 @@ static int read_address(void *ticket, void *arg, bool granted)
     if (connection == NULL || ls_symbols.thread_id(connection) != c->id) {
         return 0;
     }
-    c->address->known = ls_client_address(connection, c->address->ip);
+    c->address->known = read_origin(connection, c->address->ip);
     return 1;
 }
 
@@ -144,7 +157,7 @@ static int compare_address(void *ticket, void *arg, bool granted)
 
     (void)granted;
     if (connection != NULL && ls_symbols.thread_id(connection) != c->id &&
-        ls_client_address(connection, ip) && ip[0] != '\0') {
+        read_origin(connection, ip) && ip[0] != '\0') {
         c->address->any_same = strcmp(ip, c->address->ip) == 0;
         c->address->any_other |= !c->address->any_same;
     }

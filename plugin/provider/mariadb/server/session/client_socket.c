@@ -6,8 +6,10 @@
 #include "plugin/provider/mariadb/server/abi/structs.h"
 #include "plugin/server/constants.h"
 
+#include "wsrep/os/address.h"
 #include "wsrep/os/foreign.h"
 #include "wsrep/os/hang_up.h"
+#include "wsrep/os/listen.h"
 
 #include <stdatomic.h>
 #include <stddef.h>
@@ -21,7 +23,7 @@ static bool find_net(const char *connection, struct ls_server_net *out)
 {
     const size_t size = ls_server_connection_size(connection);
 
-    for (size_t at = 0; at + sizeof(*out) <= size; at += sizeof(void *)) {
+    for (size_t at = atomic_load(&net_at); at + sizeof(*out) <= size; at += sizeof(void *)) {
         memcpy(out, connection + at, sizeof(*out));
         if (out->connection == connection &&
             (uintptr_t)out->server_status - (uintptr_t)connection < size) {
@@ -51,6 +53,17 @@ bool ls_client_socket_close_any_after_answer(void)
     struct ls_server_net net;
 
     return connection != NULL && find_net(connection, &net) && ls_hang_up_any_after_answer(net.fd);
+}
+
+bool ls_client_socket_peer(const void *connection, char *out, size_t size)
+{
+    struct ls_server_net net;
+
+    if (!find_net(connection, &net)) {
+        return false;
+    }
+    ls_listen_peer(net.fd, out, size);
+    return ls_address_is_numeric(out);
 }
 
 /* The request was packet 0. One of 16 MiB or more has further ones, and counts as answered. */

@@ -1,4 +1,4 @@
-/* The socket of this thread's client. */
+/* The socket of a client, which is this thread's unless another is named. */
 #ifndef LS_PROVIDER_MARIADB_SERVER_SESSION_CLIENT_SOCKET_H
 #define LS_PROVIDER_MARIADB_SERVER_SESSION_CLIENT_SOCKET_H
 
@@ -12,6 +12,11 @@ bool ls_client_socket_close_after_answer(void);
 /* Makes the server close the connection after its answer, on any kind of socket. Further statements
  * that the client has sent may still run. */
 bool ls_client_socket_close_any_after_answer(void);
+
+/* Writes the numeric address of the other end of any client's connection, which must not end
+ * meanwhile. Under the PROXY protocol that is the proxy, while the server knows only the client.
+ * False: it is no TCP socket, or was not found. */
+bool ls_client_socket_peer(const void *connection, char *out, size_t size);
 
 /* Whether the server has answered a part of the client's request already. It is cheap enough for
  * each statement. */

@@ -3,6 +3,7 @@
 
 #include "plugin/provider/mariadb/server/abi/structs.h"
 #include "plugin/provider/mariadb/server/abi/symbols.h"
+#include "plugin/provider/mariadb/server/session/client_socket.h"
 #include "plugin/server/constants.h"
 
 #include "wsrep/os/clock.h"
@@ -104,9 +105,13 @@ bool ls_connections_last_id(uint64_t *out)
     return false;
 }
 
-const char *ls_connections_own_address(void)
+bool ls_connections_own_address(char *out, size_t size)
 {
     void *thd = ls_symbols.current != NULL ? ls_symbols.current() : NULL;
+    const char *ip = thd != NULL && ls_symbols.client_ip != NULL ? ls_symbols.client_ip(thd) : NULL;
 
-    return thd != NULL && ls_symbols.client_ip != NULL ? ls_symbols.client_ip(thd) : NULL;
+    if (ip != NULL && !ls_client_socket_peer(thd, out, size)) {
+        snprintf(out, size, "%s", ip);
+    }
+    return ip != NULL;
 }

@@ -3,6 +3,7 @@
 #define LS_PROVIDER_MARIADB_SERVER_SESSION_CONNECTIONS_H
 
 #include <stdbool.h>
+#include <stddef.h>
 #include <stdint.h>
 
 /* Reads Threads_connected without a lock. Returns false if this server does not show it. */
@@ -10,9 +11,9 @@ bool ls_connections_count(uint32_t *out);
 /* Reads the id of the newest connection without a lock. Returns false if this server does not show
  * it. */
 bool ls_connections_last_id(uint64_t *out);
-/* Returns the numeric address of this thread's client. NULL: it has none, or that cannot be
- * read. */
-const char *ls_connections_own_address(void);
+/* Writes the numeric address from which this thread's client has connected: that of its proxy, if
+ * it has one. False: there is none, or it cannot be read. */
+bool ls_connections_own_address(char *out, size_t size);
 
 /* Why the server has refused connections in the last 20 s. */
 struct ls_refusals {
