@@ -1,4 +1,5 @@
-/* See tcp_peers.h. It only asks about each descriptor, so other threads may close them meanwhile. */
+/* See tcp_peers.h. It only asks about each descriptor, so other threads may close them meanwhile.
+ */
 #include "wsrep/os/tcp_peers.h"
 
 #include "wsrep/os/file.h"

@@ -80,7 +80,7 @@ struct handover {
     int64_t open, busy, awaited; /* at the last look */
     json_t *hosts;               /* for each host in PROCESSLIST, whether it is a proxy's */
     char unresolved[256];        /* the last of them that has no address on this machine */
-    bool is_blind; /* to connections under the PROXY protocol */
+    bool is_blind;               /* to connections under the PROXY protocol */
     json_t *work;                /* for each id, its last busy row within the grace */
     json_t *rests;   /* for each id, its last query, and since when it is seen idle after it */
     json_t *beacons; /* descriptors of LS_DISABLED_WAIT_BEACON */

@@ -3,7 +3,9 @@
 
 #include "plugin/ctl/cli/output.h"
 
-#define HOW "For HAProxy, replace its file with the output of 'lockstepctl haproxy', and reload it. The manual's 'Load balancers' has a way that closes no session."
+#define HOW                                                                                        \
+    "For HAProxy, replace its file with the output of 'lockstepctl haproxy', and reload it. The "  \
+    "manual's 'Load balancers' has a way that closes no session."
 
 void ls_proxy_advise_addition(const struct ls_ctl_node *n, const char *host)
 {

@@ -16,7 +16,7 @@
 
 #define PROXIES 16
 #define ADDRESS_SIZE 48
-#define DIRECT_PORTS 200 /* as many fit into a status variable */
+#define DIRECT_PORTS 200   /* as many fit into a status variable */
 #define FORGET_US 10000000 /* a proxy that has not checked for so long is none */
 #define SETTLE_US 7000000  /* a former writer's grace, and a proxy's checks after it */
 /* Until then a proxy may not know of the move, and a client that connects for one request leaves.
@@ -161,8 +161,9 @@ void ls_proxy_clients_hand_over(void)
     ls_mutex_unlock(&lock);
     char address[ADDRESS_SIZE];
 
-    if (is_due && ls_connections_own_address(address, sizeof(address)) && ls_proxy_clients_come_from(address) &&
-        ls_statement_end_leaves_client_idle() && ls_client_socket_close_after_answer()) {
+    if (is_due && ls_connections_own_address(address, sizeof(address)) &&
+        ls_proxy_clients_come_from(address) && ls_statement_end_leaves_client_idle() &&
+        ls_client_socket_close_after_answer()) {
         ls_mutex_lock(&lock);
         known.closed++;
         ls_mutex_unlock(&lock);

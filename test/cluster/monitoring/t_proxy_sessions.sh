@@ -105,3 +105,7 @@ expect "within the grace" health_is 3 "/writer?drain=404" 404
 expect "and does not wait for the time-out" eval "wait $restart || ! cat '$LS_WORK/restart'"
 follow_pids
 session_close pool
+
+say "  a node is taken out"
+for b in writer fallback readers; do echo "set weight $b/db3 0; disable server $b/db3" | socat stdio "$ADMIN"; done >/dev/null
+expect "the proxy no longer uses it" states_of_db3 'writer MAINT fallback MAINT readers MAINT'

@@ -38,6 +38,9 @@ settles "a freeze" "$(writer)"
 reloaded=$BEGAN
 section operating/load-balancers.md "Add or remove a node"
 borrow operating/load-balancers.md "Choose a configuration" 6 "lockstepctl haproxy >"
+step 6 "haproxy --runtime"
+says "Already exists"
+untested "disable server" "replace.sh runs it"
 for _ in 1 2 3; do step 6 "systemctl reload haproxy"; done
 settles "a reload" "$(writer)"
 expect_same "no new client has failed, or reached another node" "single db$(writer)" "$(outcomes "$reloaded" single | sort -u)"

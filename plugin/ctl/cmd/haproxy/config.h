@@ -31,7 +31,8 @@ char *ls_haproxy_config(struct ls_haproxy_server *servers, size_t count,
 
 /* Returns commands for the admin socket of a proxy that runs such a file, for free(). The first
  * part adds the servers that it lacks, without clients, and corrects the addresses of the others.
- * The second gives them clients, and must wait until they are checked. The hosts must be numeric. */
+ * The second gives them clients, and must wait until they are checked. The hosts must be numeric.
+ */
 char *ls_haproxy_commands(struct ls_haproxy_server *servers, size_t count, bool second_part);
 
 #endif

@@ -32,7 +32,8 @@ static const struct ls_ctl_option options[] = {
      "started as root, as in a container. Default: that of this machine.",
      .text = &distribution},
     {"proxy-protocol", NULL,
-     "Tell the nodes each client's address, so that accounts can be bound to it. The nodes need the "
+     "Tell the nodes each client's address, so that accounts can be bound to it. The nodes need "
+     "the "
      "proxies' addresses in `proxy_protocol_networks`.",
      .flag = &proxy_protocol},
     {"runtime", NULL,
@@ -235,7 +236,8 @@ const struct ls_ctl_command ls_ctl_haproxy_command = {
         "and again after `join`, `remove` or `move`.\n\n"
         "With arguments it lists those nodes, and connects to none. Use that if the proxy reaches "
         "the nodes at other addresses than they announce.\n\n"
-        "It needs no privilege. The exit code is 4 without quorum, or if the node does not accept the PROXY protocol. The JSON has `configuration`, or the two parts of the `commands`.",
+        "It needs no privilege. The exit code is 4 without quorum, or if the node does not accept "
+        "the PROXY protocol. The JSON has `configuration`, or the two parts of the `commands`.",
     .options = options,
     .flags = LS_CTL_CONNECTS,
     .run = run,
