@@ -11,6 +11,7 @@
 #include <string.h>
 
 #define WHAT "read the table's definition"
+#define ROW_OVERHEAD_BYTES 18 /* InnoDB's header, transaction id and undo pointer */
 #define OF_TABLE " WHERE TABLE_SCHEMA = '%s' AND TABLE_NAME = '%s'"
 
 /* A hidden part, such as the row end of a system-versioned table, is left out. */
@@ -36,13 +37,33 @@ static void take_keys(struct ls_alter_table *t, const json_t *rows)
     }
 }
 
+/* InnoDB's estimate can be that of the empty table for a while after a load. Its files are never
+ * behind, but their sizes need the PROCESS privilege. Nor is its count of rows. */
+static int64_t size_of(struct ls_alter_run *r, const char *name, const json_t *facts)
+{
+    json_auto_t *files = ls_ctl_rows(
+        r->node,
+        "SELECT SUM(FILE_SIZE) AS bytes FROM information_schema.INNODB_SYS_TABLESPACES"
+        " WHERE BINARY SUBSTRING_INDEX(NAME, '#', 1) ="
+        " CONCAT(BINARY CONVERT('%s' USING filename), '/', BINARY CONVERT('%s' USING filename))",
+        r->db, name);
+    const int64_t used = ls_ctl_json_number(json_array_get(files, 0), "bytes", 0) -
+                         ls_ctl_json_number(facts, "DATA_FREE", 0);
+    const int64_t least = ls_ctl_json_number(facts, "TABLE_ROWS", 0) * ROW_OVERHEAD_BYTES;
+    const int64_t estimate = ls_ctl_json_number(facts, "bytes", 0);
+    const int64_t known = used > least ? used : least;
+
+    return known > estimate ? known : estimate;
+}
+
 bool ls_alter_table_read(struct ls_alter_run *r, const char *name, struct ls_alter_table *t)
 {
     *t = (struct ls_alter_table){0};
-    t->facts = ls_alter_rows(r, WHAT,
-                             "SELECT TABLE_TYPE, ENGINE, TABLE_ROWS, DATA_LENGTH + INDEX_LENGTH AS "
-                             "bytes FROM information_schema.TABLES" OF_TABLE,
-                             r->db, name);
+    t->facts = ls_alter_rows(
+        r, WHAT,
+        "SELECT TABLE_TYPE, ENGINE, TABLE_ROWS, DATA_FREE, DATA_LENGTH + INDEX_LENGTH AS "
+        "bytes FROM information_schema.TABLES" OF_TABLE,
+        r->db, name);
     const json_t *row = json_array_get(t->facts, 0);
     if (row == NULL) {
         return t->facts != NULL;
@@ -51,7 +72,7 @@ bool ls_alter_table_read(struct ls_alter_run *r, const char *name, struct ls_alt
     t->kind = ls_ctl_json_get(row, "TABLE_TYPE");
     t->engine = ls_ctl_json_get(row, "ENGINE");
     t->rows = ls_ctl_json_number(row, "TABLE_ROWS", 0);
-    t->bytes = ls_ctl_json_number(row, "bytes", 0);
+    t->bytes = size_of(r, name, row);
     if ((t->definition = ls_alter_definition(r, name)) == NULL) {
         return false;
     }

@@ -19,7 +19,7 @@ struct ls_alter_key {
 struct ls_alter_table {
     bool exists;
     const char *kind, *engine; /* TABLE_TYPE and ENGINE */
-    int64_t rows, bytes;       /* InnoDB's estimates */
+    int64_t rows, bytes;       /* estimates */
     char *definition;
     struct ls_columns columns;
     struct ls_alter_key *keys; /* the unique ones, the primary key first */
