@@ -27,6 +27,7 @@ static struct {
     int64_t started_us;   /* of the current piece of work; 0: none */
     int64_t started_done; /* where it was then: resumed work must not inflate the rate */
     int64_t shown_us;
+    bool shows_steps;
 } state;
 
 static bool reader_left; /* as `head` does; that needs no message */
@@ -291,6 +292,10 @@ static void add_figures(struct ls_ctl_buf *b, int64_t done, int64_t total, const
     double seconds = (double)(ls_clock_us() - state.started_us) / 1e6;
     double rate = seconds >= 1 ? (double)(done - state.started_done) / seconds : 0;
 
+    if (unit == NULL) {
+        ls_ctl_buf_add(b, "%.0f s", seconds);
+        return;
+    }
     add_amount(b, done, unit);
     if (total > 0 && done <= total) {
         ls_ctl_buf_add(b, " (%.0f%%)", 100.0 * (double)done / (double)total);
@@ -354,6 +359,25 @@ void ls_ctl_progress_end(void)
 {
     erase_progress();
     state.started_us = 0;
+}
+
+void ls_ctl_show_steps(void)
+{
+    state.shows_steps = !ls_ctl_common.json;
+}
+
+void ls_ctl_step(const char *fmt, ...)
+{
+    char *text;
+
+    if (!state.shows_steps) {
+        return;
+    }
+    FORMAT_SAFE(text, fmt);
+    erase_progress();
+    flush_output();
+    fprintf(stderr, "%s...\n", text);
+    free(text);
 }
 
 void ls_ctl_screen_begin(void)

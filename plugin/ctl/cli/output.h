@@ -41,11 +41,15 @@ void ls_ctl_table_print(struct ls_ctl_table *t);
 
 /* Progress on stderr, with rate and time left: one line that is redrawn on a terminal, and
  * otherwise a line every 10 s. Call it as often as convenient. total is 0 if unknown; unit is
- * "rows", "bytes" and so on. Other output may come in between. End it before the next piece of
- * work. */
+ * "rows", "bytes" and so on, or NULL to show only the time so far. Other output may come in
+ * between. End it before the next piece of work. */
 void ls_ctl_progress(int64_t done, int64_t total, const char *unit, const char *label, ...)
     LS_CTL_PRINTF(4, 5);
 void ls_ctl_progress_end(void);
+/* Names the step that begins, in a line on stderr: but only once the command has asked for that,
+ * and not with --json. Services, which share the code of these steps, stay silent. */
+void ls_ctl_step(const char *fmt, ...) LS_CTL_PRINTF(1, 2);
+void ls_ctl_show_steps(void);
 
 /* For --watch: on a terminal, the lines between these calls replace the screen. */
 void ls_ctl_screen_begin(void);

@@ -101,7 +101,7 @@ static enum ls_rc run(const char *dir, const char *output, struct ls_argv *argv,
     while (rc == LS_OK && !ls_child_has_ended(pid, &succeeded)) {
         int64_t size = copies ? ls_backup_size(dir) : 0;
 
-        ls_ctl_progress(size, size <= expected_bytes ? expected_bytes : 0, "bytes",
+        ls_ctl_progress(size, size <= expected_bytes ? expected_bytes : 0, copies ? "bytes" : NULL,
                         copies ? "Copying the database" : "Preparing the backup");
         rc = ls_ctl_sleep(POLL_US) ? ls_disk_check_space(dir, 0, err)
                                    : ls_error_set(err, LS_E_INTERRUPTED, "interrupted");

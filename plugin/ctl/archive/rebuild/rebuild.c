@@ -529,14 +529,18 @@ enum ls_rc ls_rebuild_run(struct ls_rebuild *r, const char *datadir, struct ls_e
             datadir);
     }
     LS_TRY(rc);
+    ls_ctl_step("Copying backup %s, %s", b->name,
+                ls_ctl_bytes(ls_ctl_json_number(b->record, "bytes", 0)).text);
     LS_TRY(b->bucket != NULL ? fetch(r, datadir, &has, err) : ls_digest_check(b, datadir, err));
     b = r->route.backup;
     r->server = (struct ls_scratch){
         .datadir = datadir, .backup = b, .options = &ls_rebuild_choice.server_options};
     LS_TRY(ls_rebuild_untie(datadir, r->temporary == NULL, err));
     LS_TRY(give_to_server(b, datadir, err));
+    ls_ctl_step("Starting a temporary server");
     LS_TRY(ls_scratch_start(&r->server, err));
     LS_TRY(ls_readable_check(r->server.node, r->unreadable, err));
+    ls_ctl_step("Replaying %" PRId64 " transactions", r->route.count);
     LS_TRY(replay(r, has, err));
     return ls_scratch_log_in(&r->server, err);
 }

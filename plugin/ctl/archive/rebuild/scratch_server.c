@@ -89,8 +89,10 @@ enum ls_rc ls_scratch_log_in(struct ls_scratch *s, struct ls_error *err)
         if (!ls_temp_server_runs(&s->process)) {
             return report_exit(s, err);
         }
+        ls_ctl_progress(0, 0, NULL, "Starting the server");
         LS_TRY(ls_wait_pause(POLL_US, err));
     }
+    ls_ctl_progress_end();
     s->node->timeout_us = 0;
     return ls_check_query(ls_ctl_exec(s->node, "SET wsrep_on = OFF, wait_timeout = 31536000"),
                           s->node, err);

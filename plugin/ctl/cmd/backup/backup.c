@@ -189,13 +189,16 @@ static enum ls_rc copy(struct job *j, struct ls_error *err)
     LS_AUTO char *output = ls_ctl_format("%s/" LS_BACKUP_OUTPUT, b->dir);
     LS_AUTO char *data = ls_ctl_format("%s/data", b->dir);
 
+    ls_ctl_step("Copying the database, about %s", ls_ctl_bytes(j->expected_bytes).text);
     LS_TRY(ls_mariabackup_copy(b->dir, output, j->node, j->expected_bytes, err));
     LS_TRY(read_state_after(j, err));
+    ls_ctl_step("Preparing the backup");
     LS_TRY(ls_mariabackup_prepare(data, output, err));
     LS_TRY(ls_omissions_check(b, err));
     b->finished_s = ls_moment_now();
     LS_TRY(ls_mariabackup_read_position(output, b, &b->pos.seqno, err));
     LS_TRY(find_in_log(j, err));
+    ls_ctl_step("Computing its checksums");
     LS_TRY(ls_digest_record(b, err));
     json_object_set_new(b->record, "whole", json_true()); /* see archive/rebuild/mariabackup.h */
     give(j, b->dir);
@@ -286,8 +289,9 @@ static enum ls_rc stream(struct job *j, const char *dir, const struct ls_backup 
     LS_AUTO char *output = ls_ctl_format("%s/" LS_BACKUP_OUTPUT, dir);
     LS_AUTO struct ls_pack *pack = ls_alloc(sizeof(*pack));
     struct ls_backup *b = &j->backup;
-    enum ls_rc rc = ls_pack_open(pack, b, base, err);
 
+    ls_ctl_step("Copying the database, about %s", ls_ctl_bytes(j->expected_bytes).text);
+    enum ls_rc rc = ls_pack_open(pack, b, base, err);
     rc = rc != LS_OK ? rc
                      : ls_mariabackup_stream(dir, output, j->node, j->expected_bytes, pack, err);
     b->finished_s = ls_moment_now();
@@ -297,7 +301,10 @@ static enum ls_rc stream(struct job *j, const char *dir, const struct ls_backup 
              : ls_mariabackup_parse_position(ls_ctl_buf_text(&pack->galera), b, &b->pos.seqno, err);
     rc = rc != LS_OK ? rc : find_in_log(j, err);
     rc = rc != LS_OK ? rc : find_last_rows(j, err);
-    rc = rc != LS_OK ? rc : ls_pack_finish(pack, err);
+    if (rc == LS_OK) {
+        ls_ctl_step("Waiting until the archive has all of it");
+        rc = ls_pack_finish(pack, err);
+    }
     ls_pack_close(pack, rc != LS_OK);
     json_object_set_new(b->record, "whole", json_true()); /* see archive/rebuild/mariabackup.h */
     return rc != LS_OK ? rc : ls_catalog_add(b, err);
@@ -466,6 +473,7 @@ static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
     json_t *result = NULL;
     enum ls_ctl_exit code = ls_store_choose(arguments, &store);
 
+    ls_ctl_show_steps();
     code = code != LS_CTL_OK ? code : ls_backup_take(store, opt, &result);
     if (result != NULL) {
         ls_ctl_print_json(result);

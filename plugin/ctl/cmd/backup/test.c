@@ -205,6 +205,7 @@ static enum ls_rc read_cluster(struct trial *t, struct ls_error *err)
     LS_TRY(ls_verify_goes_on(&v) ? check_node(v.peers[0].reader, err)
                                  : ls_error_set(err, LS_E_IO, "there is no node to compare with"));
     t->uuid = ls_ctl_format("%s", ls_ctl_status(v.peers[0].reader, "wsrep_cluster_state_uuid"));
+    ls_ctl_step("Taking checksums of the cluster");
     LS_TRY(census_of_cluster(&v, &t->cluster, err));
     t->rebuild.goal.seqno = v.seqno;
     return LS_OK;
@@ -235,12 +236,14 @@ static enum ls_rc read_copy(struct trial *t, struct ls_error *err)
 {
     struct ls_rebuild *r = &t->rebuild;
 
+    ls_ctl_step("Checking the backup, and the archive up to seqno %" PRId64, r->goal.seqno);
     LS_TRY(await_route(r, err));
     if (!ls_ctl_json_is(r->route.backup->record, "cluster_uuid", t->uuid)) {
         return ls_error_set(err, LS_E_INVAL, "backup %s is of another cluster",
                             r->route.backup->name);
     }
     LS_TRY(ls_rebuild_run(r, NULL, err));
+    ls_ctl_step("Taking checksums of the copy");
     struct ls_ctl_node *n = r->server.node;
     t->copy = ls_ctl_chunks_session(n) ? read_definitions(n) : NULL;
     return t->copy != NULL && add_checksums(n, t->copy, "the copy")
@@ -337,8 +340,9 @@ enum ls_ctl_exit ls_trial_run(const struct ls_ctl_list *arguments, json_t **resu
 static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
 {
     json_t *result;
-    enum ls_ctl_exit code = ls_trial_run(arguments, &result);
 
+    ls_ctl_show_steps();
+    enum ls_ctl_exit code = ls_trial_run(arguments, &result);
     if (result != NULL) {
         ls_ctl_print_json(result);
     }
