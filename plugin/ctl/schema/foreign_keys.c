@@ -48,6 +48,10 @@ json_t *ls_foreign_keys_read(struct ls_ctl_node *n, enum ls_keys_wanted wanted, 
         " GROUP_CONCAT('c.', " OWN ", ' IS NOT NULL' SEPARATOR ' AND ') AS is_set,"
         " GROUP_CONCAT('c.', " OWN ", ' = p.', " PARENTS " SEPARATOR ' AND ') AS matches";
 
+    const int takes_all = db == NULL;
+
+    db = takes_all ? "" : db;
+    table = takes_all ? "" : table;
     return ls_ctl_rows(
         n,
         "SELECT CONSTRAINT_NAME AS name, TABLE_SCHEMA AS db, TABLE_NAME AS child,"
@@ -55,8 +59,8 @@ json_t *ls_foreign_keys_read(struct ls_ctl_node *n, enum ls_keys_wanted wanted, 
         " BINARY TABLE_SCHEMA <> '%s' OR BINARY TABLE_NAME <> '%s' AS is_incoming"
         " FROM information_schema.KEY_COLUMN_USAGE WHERE REFERENCED_TABLE_NAME IS NOT NULL"
         " GROUP BY BINARY TABLE_SCHEMA, BINARY TABLE_NAME, CONSTRAINT_NAME"
-        " HAVING NOT is_incoming OR BINARY parent_db = '%s' AND BINARY parent = '%s'",
-        parts, db, table, db, table);
+        " HAVING %d OR NOT is_incoming OR BINARY parent_db = '%s' AND BINARY parent = '%s'",
+        parts, db, table, takes_all, db, table);
 }
 
 static bool cascades_from(const json_t *key, const char *db, const char *table)

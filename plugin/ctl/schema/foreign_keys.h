@@ -19,7 +19,8 @@ enum ls_keys_wanted {
     LS_KEYS_ALL,
     /* The keys from and to a table, which need not exist, with `is_incoming` for one of another
      * table. `own` and `parents` are lists of columns; `is_set` and `matches` are conditions, in
-     * which the child is c and the parent p. */
+     * which the child is c and the parent p. If db is NULL, all keys with these columns, at the
+     * same cost. */
     LS_KEYS_AROUND,
 };
 /* Rows for json_decref(), or NULL with n->error. */

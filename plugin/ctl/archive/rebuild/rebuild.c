@@ -259,6 +259,7 @@ static enum ls_rc plan_from_archive(struct ls_rebuild *r, struct ls_error *err)
     ls_route_free(&r->route);
     LS_TRY(rc != LS_OK || r->refreshed ? rc : ls_rebuild_refresh(r, err));
     LS_TRY(ls_route_find(&r->goal, &r->backups, &r->route, err));
+    LS_TRY(r->check_route != NULL && !ls_goal_is_latest(&r->goal) ? r->check_route(r, err) : LS_OK);
     rc = check_backup(r->route.backup, err);
     r->suspect = rc == LS_OK && ls_omissions_warn(r->route.backup);
     if ((rc == LS_OK && !r->suspect) || rc == LS_E_INTERRUPTED || !fall_back(r)) {
@@ -316,6 +317,7 @@ enum ls_rc ls_rebuild_plan(struct ls_rebuild *r, struct ls_error *err)
     }
     LS_TRY(rc);
     extend(r);
+    LS_TRY(r->check_route != NULL && ls_goal_is_latest(&r->goal) ? r->check_route(r, err) : LS_OK);
     if (r->route.misdated) {
         ls_ctl_warn("The restore may lack commits from before that time: it stops at seqno %" PRId64
                     ", whose time other clocks contradict. Find the point with 'lockstepctl log', "

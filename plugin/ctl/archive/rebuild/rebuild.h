@@ -41,6 +41,8 @@ extern struct ls_rebuild_choice ls_rebuild_choice;
 struct ls_rebuild {
     struct ls_restore_goal goal; /* the caller sets the point; at first it is the latest */
     struct ls_route route;
+    /* Not NULL: it may refuse the route, as early in the plan as that is known. */
+    enum ls_rc (*check_route)(const struct ls_rebuild *r, struct ls_error *err);
     bool suspect;       /* the route's backup may have lost commits */
     bool fell_back;     /* a newer backup was passed over */
     bool incomplete;    /* the latest point lacks commits, or may */

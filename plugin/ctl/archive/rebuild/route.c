@@ -50,6 +50,9 @@ static enum ls_rc check_transaction(const struct ls_restore_goal *goal, const st
     LS_TRY(ls_changes_check_replayable(t, err));
     LS_TRY(ls_ddl_outcomes_take(endings, goal->rulings, t, err));
     LS_TRY(ls_changes_check_whole(h, err));
+    if (t->has_statement && goal->on_statement != NULL) {
+        LS_TRY(ls_changes_each(h, goal->on_statement, goal->ctx, err));
+    }
     return ls_variables_check(h, goal->rulings, NULL, err);
 }
 

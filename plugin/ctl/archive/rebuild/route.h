@@ -3,6 +3,7 @@
 #define LS_CTL_ARCHIVE_REBUILD_ROUTE_H
 
 #include "plugin/ctl/archive/history/ancestry.h"
+#include "plugin/ctl/archive/log/changes.h"
 #include "plugin/ctl/archive/log/cluster_settings.h"
 #include "plugin/ctl/archive/rebuild/ddl_outcomes.h"
 #include "plugin/ctl/archive/store/mirror.h"
@@ -19,6 +20,10 @@ struct ls_restore_goal {
     /* The history that the route must be part of; NULL: any. Without a log it is the one that the
      * archive has last. */
     const struct ls_ancestry *ancestry;
+    /* Not NULL: it gets the events of each transaction with a statement, on any route that is
+     * tried. */
+    ls_change_fn *on_statement;
+    void *ctx;
 };
 bool ls_goal_is_latest(const struct ls_restore_goal *goal);
 

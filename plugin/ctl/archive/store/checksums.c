@@ -124,14 +124,20 @@ enum ls_rc ls_digest_record(const struct ls_backup *b, struct ls_error *err)
     return ls_store_write_json(b->dir, FILES, files, err);
 }
 
-/* A backup of release 0.2.0 has no such list. */
+json_t *ls_digest_files(const struct ls_backup *b)
+{
+    json_t *files = NULL;
+
+    (void)ls_store_read_json(b->dir, FILES, &files, NULL);
+    return files;
+}
+
 static void name_damage(const struct ls_backup *b, json_t *found)
 {
-    json_auto_t *wanted = NULL;
+    json_auto_t *wanted = ls_digest_files(b);
     json_t *hash;
     const char *name;
 
-    (void)ls_store_read_json(b->dir, FILES, &wanted, NULL);
     json_object_foreach(wanted, name, hash)
     {
         if (!json_equal(hash, json_object_get(found, name))) {

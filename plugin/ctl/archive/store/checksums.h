@@ -8,6 +8,9 @@
 
 /* Adds `bytes` and `digest` to the record, and writes files.json. */
 enum ls_rc ls_digest_record(const struct ls_backup *b, struct ls_error *err);
+/* files.json, whose keys are the paths of all files and folders, for json_decref(). NULL if it
+ * cannot be read; release 0.2.0 wrote none. */
+json_t *ls_digest_files(const struct ls_backup *b);
 /* Reads all files. With `copy`, which must exist, they are also copied there. */
 enum ls_rc ls_digest_check(const struct ls_backup *b, const char *copy, struct ls_error *err);
 

@@ -13,6 +13,7 @@
 
 #define NOTE_BYTES_MAX (1 << 20)
 #define LAYERS_MAX 1000
+#define FOLDERS_MAX 1000 /* each listing reads the record */
 
 static enum ls_rc take_base(struct ls_pack *p, const struct ls_backup *base, struct ls_error *err)
 {
@@ -39,7 +40,8 @@ enum ls_rc ls_pack_open(struct ls_pack *p, struct ls_backup *b, const struct ls_
                           .pool = ls_pool_create(b->bucket),
                           .folder = ls_ctl_format("%s-%016" PRIx64, b->name, ls_os_random()),
                           .layers = json_array(),
-                          .files = json_object()};
+                          .files = json_object(),
+                          .folders = json_object()};
     p->stream_stem = ls_ctl_format("data/%s/stream", p->folder);
     p->blocks_stem = ls_ctl_format("data/%s/blocks", p->folder);
     p->stream = (struct ls_stream_writer){.pool = p->pool, .stem = p->stream_stem};
@@ -142,6 +144,16 @@ static enum ls_rc take_payload(struct ls_pack *p, const struct ls_xb_source *sou
     return LS_OK;
 }
 
+static void note_folder(struct ls_pack *p, const char *path)
+{
+    path += strncmp(path, "./", strlen("./")) == 0 ? strlen("./") : 0;
+    if (strchr(path, '/') != NULL) {
+        LS_AUTO char *folder = ls_ctl_format("%.*s", (int)strcspn(path, "/"), path);
+
+        json_object_set_new(p->folders, folder, json_true());
+    }
+}
+
 static enum ls_rc take_chunk(struct ls_pack *p, const struct ls_xb_source *source,
                              const struct ls_xb_chunk *c, struct ls_error *err)
 {
@@ -154,6 +166,7 @@ static enum ls_rc take_chunk(struct ls_pack *p, const struct ls_xb_source *sourc
         return ls_error_set(err, LS_E_PROTO, "mariabackup has not written %s from start to end",
                             c->path);
     }
+    note_folder(p, c->type == LS_XB_RENAME ? c->new_path : c->path);
     return c->type == LS_XB_PAYLOAD ? take_payload(p, source, file, c, err) : write_head(p, c, err);
 }
 
@@ -185,6 +198,9 @@ enum ls_rc ls_pack_finish(struct ls_pack *p, struct ls_error *err)
     json_object_update_new(p->backup->record, json_pack("{s:O, s:I, s:I}", "layers", p->layers,
                                                         "bytes", (json_int_t)p->bytes, "stored",
                                                         (json_int_t)ls_pool_stored_bytes(p->pool)));
+    if (json_object_size(p->folders) <= FOLDERS_MAX) {
+        json_object_set(p->backup->record, "folders", p->folders);
+    }
     return rc != LS_OK ? rc : ls_layers_record(p->backup, err);
 }
 
@@ -209,6 +225,7 @@ void ls_pack_close(struct ls_pack *p, bool discard)
     ls_ctl_buf_free(&p->head);
     json_decref(p->layers);
     json_decref(p->files);
+    json_decref(p->folders);
     free(p->folder);
     free(p->stream_stem);
     free(p->blocks_stem);

@@ -15,6 +15,7 @@ struct ls_pack {
     struct ls_stream_writer stream, blocks;
     char *folder, *stream_stem, *blocks_stem;
     json_t *layers, *files;
+    json_t *folders;                /* its keys are those of the databases */
     int64_t bytes;                  /* of all files so far */
     int64_t redo_bytes;             /* those of the redo log among them */
     struct ls_ctl_buf galera, info; /* mariabackup's files with the position, and its options */
@@ -29,7 +30,8 @@ enum ls_rc ls_pack_open(struct ls_pack *p, struct ls_backup *b, const struct ls_
 /* Reads the source to its end. must_not_wait is as in stream.h, and gets the source's ctx. */
 enum ls_rc ls_pack_take(struct ls_pack *p, const struct ls_xb_source *source,
                         bool (*must_not_wait)(void *ctx), struct ls_error *err);
-/* Waits until the store has everything, and adds `layers`, `bytes` and `stored` to the record. */
+/* Waits until the store has everything, and adds `layers`, `bytes` and `stored` to the record, and
+ * `folders` unless they are too many. */
 enum ls_rc ls_pack_finish(struct ls_pack *p, struct ls_error *err);
 /* discard: tries to delete what was stored. */
 void ls_pack_close(struct ls_pack *p, bool discard);

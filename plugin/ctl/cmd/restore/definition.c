@@ -1,6 +1,7 @@
 /* See definition.h. */
 #include "plugin/ctl/cmd/restore/definition.h"
 
+#include "plugin/ctl/cmd/restore/stored_text.h"
 #include "plugin/ctl/schema/foreign_keys.h"
 #include "plugin/sql/lexer.h"
 #include "wsrep/base/hash.h"
@@ -13,6 +14,7 @@
 #include <string.h>
 
 #define WORK_NAME "_replaced_"
+#define ALTER_NAME "_lockstep_"
 #define NAME_STEM_MAX 60 /* of 64 characters; the rest is for a number */
 
 /* ---- reading ---- */
@@ -88,17 +90,30 @@ static bool split_trigger(json_t *trigger, const char *text)
     return s.size > 0;
 }
 
+/* In UTF-8. The server's conversion would lose what a client of utf8mb3 has sent beyond that. */
+static char *show_create(struct ls_ctl_node *n, const char *db, const char *name,
+                         const json_t *trigger)
+{
+    if (trigger != NULL && ls_stored_is_utf8(trigger)) {
+        return ls_stored_read(n, "TRIGGER", db, name, 2);
+    }
+    LS_AUTO_RESULT MYSQL_RES *result = ls_ctl_query(
+        n, "SHOW CREATE %s `%s`.`%s`", trigger != NULL ? "TRIGGER" : "TABLE", db, name);
+    MYSQL_ROW row = result != NULL ? mysql_fetch_row(result) : NULL;
+
+    return result != NULL ? ls_ctl_format("%s", row != NULL ? row[trigger != NULL ? 2 : 1] : "")
+                          : NULL;
+}
+
 /* Of the table, or of one of its triggers. */
 static bool read_text(struct ls_ctl_node *n, struct ls_blueprint *b, json_t *trigger)
 {
     const char *name = trigger != NULL ? ls_ctl_json_get(trigger, "name") : b->layout.name;
-    LS_AUTO_RESULT MYSQL_RES *result = ls_ctl_query(
-        n, "SHOW CREATE %s `%s`.`%s`", trigger != NULL ? "TRIGGER" : "TABLE", b->layout.db, name);
-    MYSQL_ROW row = result != NULL ? mysql_fetch_row(result) : NULL;
-    bool split =
-        row != NULL && (trigger != NULL ? split_trigger(trigger, row[2]) : split_table(b, row[1]));
+    LS_AUTO char *text = show_create(n, b->layout.db, name, trigger);
+    bool split = text != NULL && text[0] != '\0' &&
+                 (trigger != NULL ? split_trigger(trigger, text) : split_table(b, text));
 
-    if (result != NULL && !split) {
+    if (text != NULL && !split) {
         snprintf(n->error, sizeof(n->error), "the definition of %s has an unknown form", name);
     }
     return split;
@@ -115,13 +130,14 @@ static bool read_parts(struct ls_ctl_node *n, struct ls_blueprint *b, const char
     b->triggers =
         b->keys == NULL
             ? NULL
-            : ls_ctl_rows(n,
-                          "SELECT TRIGGER_NAME AS name, SQL_MODE AS mode,"
-                          " COLLATION_CONNECTION AS collation, CHARACTER_SET_CLIENT AS charset"
-                          " FROM information_schema.TRIGGERS"
-                          " WHERE EVENT_OBJECT_SCHEMA = '%s' AND EVENT_OBJECT_TABLE = '%s' ORDER "
-                          "BY ACTION_ORDER",
-                          db, name);
+            : ls_ctl_rows(
+                  n,
+                  "SELECT TRIGGER_NAME AS name, SQL_MODE AS mode, DATABASE_COLLATION AS db_had,"
+                  " COLLATION_CONNECTION AS collation, CHARACTER_SET_CLIENT AS charset"
+                  " FROM information_schema.TRIGGERS"
+                  " WHERE EVENT_OBJECT_SCHEMA = '%s' AND EVENT_OBJECT_TABLE = '%s' ORDER "
+                  "BY ACTION_ORDER",
+                  db, name);
     bool read = b->triggers != NULL && read_text(n, b, NULL);
     for (size_t i = 0; read && i < json_array_size(b->triggers); i++) {
         read = read_text(n, b, json_array_get(b->triggers, i));
@@ -145,15 +161,33 @@ enum ls_rc ls_blueprint_read(struct ls_ctl_node *n, const char *db, const char *
         return ls_error_set(err, LS_E_INVAL, "there was no table %s.%s at that point", db, name);
     }
     if (kind != NULL && strcmp(kind, "InnoDB") != 0) {
-        return ls_error_set(
-            err, LS_E_INVAL,
-            "%s.%s is no plain InnoDB table (%s). Restore with --datadir, and dump it from there",
-            db, name, kind);
+        return ls_error_set(err, LS_E_INVAL, "%s.%s is no plain InnoDB table (%s). %s", db, name,
+                            kind,
+                            strcmp(kind, "VIEW") == 0 || strcmp(kind, "SEQUENCE") == 0
+                                ? "--table 'DB.*' restores it"
+                                : "Restore with --datadir, and dump it from there");
     }
     return kind != NULL && read_parts(n, out, db, name)
                ? LS_OK
                : ls_error_set(err, LS_E_IO, "cannot read the restored %s.%s: %.300s", db, name,
                               n->error);
+}
+
+void ls_blueprint_drop_alter_triggers(struct ls_blueprint *b)
+{
+    for (size_t i = json_array_size(b->triggers); i-- > 0;) {
+        if (strncmp(ls_ctl_json_get(json_array_get(b->triggers, i), "name"), ALTER_NAME,
+                    strlen(ALTER_NAME)) == 0) {
+            json_array_remove(b->triggers, i);
+        }
+    }
+}
+
+void ls_blueprint_keep_db_collation(struct ls_blueprint *b)
+{
+    LS_EACH_JSON (trigger, b->triggers) {
+        json_object_set(trigger, "db_collation", json_object_get(trigger, "db_had"));
+    }
 }
 
 void ls_blueprint_free(struct ls_blueprint *b)
@@ -221,22 +255,12 @@ static bool add_key(struct ls_ctl_node *n, const char *table, const json_t *key,
  * _utf8mb4'...' takes as they are. rest follows FOR EACH ROW. */
 static bool add_trigger(struct ls_ctl_node *n, const char *table, const json_t *t, const char *rest)
 {
-    const char *charset = ls_ctl_json_get(t, "charset");
     LS_AUTO_BUF struct ls_ctl_buf sql = {0};
 
-    charset = strncmp(charset, "utf8", strlen("utf8")) == 0 ? "utf8mb4" : charset;
     ls_ctl_buf_sql(&sql, "%sTRIGGER `%s` %sON `%s` FOR EACH ROW%s", ls_ctl_json_get(t, "head"),
                    ls_ctl_json_get(t, "new_name"), ls_ctl_json_get(t, "when"), table, rest);
-    LS_AUTO char *text =
-        strcmp(charset, "utf8mb4") == 0
-            ? ls_ctl_format("%s", sql.text)
-            : ls_ctl_value(n, "SELECT CAST(CONVERT('%s' USING `%s`) AS BINARY)", sql.text, charset);
-    return text != NULL &&
-           ls_ctl_exec(
-               n, "SET sql_mode = '%s', collation_connection = '%s', character_set_client = '%s'",
-               ls_ctl_json_get(t, "mode"), ls_ctl_json_get(t, "collation"), charset) &&
-           ls_ctl_exec(n, "%s", text) &&
-           ls_ctl_exec(n, "SET NAMES utf8mb4, sql_mode = '" LS_BLUEPRINT_MODE "'");
+    LS_AUTO char *text = ls_stored_encode(n, t, sql.text);
+    return text != NULL && ls_stored_execute(n, t, text);
 }
 
 /* A temporary table with only that column keeps its default, which a row then shows. */

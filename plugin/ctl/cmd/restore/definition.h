@@ -6,9 +6,6 @@
 #include "plugin/ctl/schema/chunks.h"
 #include "wsrep/base/error.h"
 
-/* Accepts all that a table can already have, and keeps a 0 in an auto-increment column. */
-#define LS_BLUEPRINT_MODE "NO_AUTO_VALUE_ON_ZERO,ALLOW_INVALID_DATES,NO_ENGINE_SUBSTITUTION"
-
 struct ls_blueprint {
     struct ls_ctl_layout layout;
     struct ls_ctl_buf body; /* what follows CREATE TABLE and the name, without foreign keys */
@@ -19,6 +16,11 @@ struct ls_blueprint {
 /* Refuses all but a plain InnoDB table. Free it in any case. */
 enum ls_rc ls_blueprint_read(struct ls_ctl_node *n, const char *db, const char *name,
                              struct ls_blueprint *out, struct ls_error *err);
+/* Leaves out the triggers of an `alter` that was in flight, whose copy is not restored. */
+void ls_blueprint_drop_alter_triggers(struct ls_blueprint *b);
+/* From now on, the triggers are created under the default collation that their database had then.
+ */
+void ls_blueprint_keep_db_collation(struct ls_blueprint *b);
 void ls_blueprint_free(struct ls_blueprint *b);
 
 /* These work on a table of n's default database. False: see n->error. */

@@ -4,6 +4,7 @@
 #include "wsrep/base/assert.h"
 
 #include <string.h>
+#include <strings.h>
 
 enum ls_rc ls_restore_plan_dir(const struct ls_restore_dir_facts *f, enum ls_restore_action *action,
                                struct ls_error *err)
@@ -22,6 +23,24 @@ enum ls_rc ls_restore_plan_dir(const struct ls_restore_dir_facts *f, enum ls_res
                             f->external_file, f->external_option);
     }
     *action = f->exists ? LS_RESTORE_FILL : LS_RESTORE_CREATE;
+    return LS_OK;
+}
+
+enum ls_rc ls_restore_plan_database(const struct ls_restore_database_facts *f, struct ls_error *err)
+{
+    if (strcmp(f->db, "mysql") == 0 || strcmp(f->db, "sys") == 0 ||
+        strcasecmp(f->db, "information_schema") == 0 || strcmp(f->db, "performance_schema") == 0) {
+        return ls_error_set(err, LS_E_INVAL,
+                            "the database %s is the server's. Name one table, and give --as",
+                            f->db);
+    }
+    if (f->named_twice) {
+        return ls_error_set(err, LS_E_INVAL, "%s.* is named twice, or beside one of its tables",
+                            f->db);
+    }
+    if (f->suspect && f->replace) {
+        return ls_error_set(err, LS_E_INVAL, "such a backup replaces nothing. Leave out --replace");
+    }
     return LS_OK;
 }
 

@@ -30,6 +30,14 @@ struct ls_restore_table_facts {
     bool suspect; /* the backup may have lost commits */
 };
 
+struct ls_restore_database_facts {
+    const char *db;
+    bool named_twice;      /* also if one of its tables is named beside it */
+    bool replace, suspect; /* as above */
+};
+
+enum ls_rc ls_restore_plan_database(const struct ls_restore_database_facts *f,
+                                    struct ls_error *err);
 enum ls_rc ls_restore_plan_dir(const struct ls_restore_dir_facts *f, enum ls_restore_action *action,
                                struct ls_error *err);
 enum ls_rc ls_restore_plan_table(const struct ls_restore_table_facts *f,

@@ -309,6 +309,7 @@ static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
     LS_AUTO_BY(ls_rebuild_close) struct ls_rebuild rebuild = {0};
     enum ls_ctl_exit code = ls_rebuild_open(&rebuild, arguments);
 
+    ls_ctl_show_steps();
     code = code != LS_CTL_OK ? code : read_goal(&rebuild.goal);
     code = code != LS_CTL_OK || opt.timeline >= 0 ? code : choose_history(&rebuild);
     if (code == LS_CTL_OK && opt.tables.names.count > 0) {
@@ -332,11 +333,14 @@ static const struct ls_ctl_option options[] = {
      "directory.",
      .text = &opt.aside},
     {"table", "DB.TABLE",
-     "Bring this table into the running cluster, in place of `--datadir`. May be repeated.",
+     "Bring this table, or with `DB.*` this database, into the running cluster, in place of "
+     "`--datadir`. May be repeated.",
      .list = &opt.tables.names},
     {"as", "DB.TABLE", "The name that the one table gets. Default: its own.",
      .text = &opt.tables.as},
-    {"replace", NULL, "Replace a table that exists. Its present rows are lost.",
+    {"replace", NULL,
+     "Replace a table that exists, and with `DB.*` also a view, routine or event. Its present rows "
+     "or text are lost.",
      .flag = &opt.tables.replace},
     {"before", "SEQNO", "Restore everything before this seqno.", .text = &opt.before},
     {"to", "TIME",
@@ -355,7 +359,7 @@ const struct ls_ctl_command ls_ctl_restore_command = {
     .name = "restore",
     .arguments = "[DIR]",
     .max_arguments = 1,
-    .summary = "Restore the database or a table as it was at a time or seqno",
+    .summary = "Restore a table, a database or all data as of a time or seqno",
     .description =
         "Copies a backup and replays the archived log in a temporary `mariadbd` without a network, "
         "which must be of the backup's release series. With `--datadir` it does not touch a "
@@ -378,9 +382,13 @@ const struct ls_ctl_command ls_ctl_restore_command = {
         "With `--table` it copies InnoDB tables from the temporary server into the cluster, with "
         "their foreign keys and triggers, and compares their checksums before they get their "
         "names. A table that exists gives the exit code 4 without `--replace`. The exit code is 1 "
-        "if rows then lack their parent, or a view no longer works. In place of `cluster_uuid` the "
-        "JSON has `tables` (`name`, "
-        "`rows`), `broken_keys`, `broken_views` and `dropped_triggers` (`name`, `definition`).",
+        "if rows then lack their parent, or a view no longer works. `DB.*` adds sequences, views, "
+        "routines and events, and passes over what exists. It names each object that is not as it "
+        "was, and then exits with 1.\n\n"
+        "In place of `cluster_uuid` the JSON then has `tables` (`name`, `rows`), `broken_keys`, "
+        "`broken_views` and `dropped_triggers` (`name`, `definition`). With `kind` and `name`, it "
+        "has the other restored `objects`, those `not_restored` (`reason`), and those still "
+        "`missing` beside a named table.",
     .options = options,
     .flags = LS_CTL_CONNECTS | LS_CTL_CHANGES,
     .run = run,

@@ -8,9 +8,12 @@
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/cluster/cluster.h"
 #include "plugin/ctl/cmd/restore/copy_rows.h"
+#include "plugin/ctl/cmd/restore/databases.h"
 #include "plugin/ctl/cmd/restore/definition.h"
 #include "plugin/ctl/cmd/restore/dependents.h"
 #include "plugin/ctl/cmd/restore/plan.h"
+#include "plugin/ctl/cmd/restore/presence.h"
+#include "plugin/ctl/cmd/restore/stored_text.h"
 #include "wsrep/base/alloc.h"
 #include "wsrep/os/clock.h"
 
@@ -30,6 +33,7 @@ struct table {
     enum ls_restore_action action;
     struct ls_blueprint blueprint, present;
     json_t *triggers; /* of the present table (dependents.h) */
+    json_t *object;   /* not NULL: it is part of a whole database (databases.h) */
     int64_t rows;
 };
 
@@ -39,7 +43,11 @@ struct job {
     struct ls_ctl_node *node;
     struct table *tables;
     size_t count;
-    json_t *restored, *broken_keys, *dropped_triggers, *broken_views;
+    json_t *whole; /* the names of the databases that are restored whole */
+    struct ls_databases databases;
+    json_t *wanted; /* see presence.h */
+    json_t *keys;   /* all foreign keys of the cluster, as last read */
+    json_t *restored, *broken_keys, *dropped_triggers, *broken_views, *missing;
     json_t *views; /* that have worked before; NULL if no table is replaced */
     bool swapped;  /* or may be */
 };
@@ -71,10 +79,29 @@ static const struct table *find_table(const struct job *j, const char *db, const
     return NULL;
 }
 
-/* Its child is not among the tables to restore. */
-static bool is_from_outside(const struct job *j, const json_t *key)
+static bool is_whole(const struct job *j, const char *db)
 {
-    return find_table(j, ls_ctl_json_get(key, "db"), ls_ctl_json_get(key, "child")) == NULL;
+    LS_EACH_JSON (name, j->whole) {
+        if (strcmp(json_string_value(name), db) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* The table is its parent, and its child is not among the tables to restore. */
+static bool refers_from_outside(const struct job *j, const json_t *key, const struct table *t)
+{
+    return ls_foreign_key_has(key, LS_KEY_PARENT, t->db, t->name) &&
+           find_table(j, ls_ctl_json_get(key, "db"), ls_ctl_json_get(key, "child")) == NULL;
+}
+
+/* Once for all tables, since it opens every table of the server. */
+static enum ls_rc read_keys(struct job *j, struct ls_error *err)
+{
+    json_decref(j->keys);
+    j->keys = ls_foreign_keys_read(j->node, LS_KEYS_AROUND, NULL, NULL);
+    return ls_check_query(j->keys != NULL, j->node, err);
 }
 
 /* Connects again, since an idle connection may have timed out. */
@@ -82,7 +109,7 @@ static enum ls_rc open_session(struct ls_ctl_node *n, struct ls_error *err)
 {
     n->timeout_us = ls_ctl_common.timeout_us;
     bool opened = ls_ctl_connect(n) && ls_ctl_chunks_session(n) &&
-                  ls_ctl_exec(n, "SET sql_mode = '" LS_BLUEPRINT_MODE
+                  ls_ctl_exec(n, "SET sql_mode = '" LS_RESTORE_SQL_MODE
                                  "', foreign_key_checks = 0, unique_checks = 1,"
                                  " check_constraint_checks = 0, explicit_defaults_for_timestamp = "
                                  "1, innodb_strict_mode = 0, innodb_compression_default = 0,"
@@ -95,15 +122,40 @@ static enum ls_rc open_session(struct ls_ctl_node *n, struct ls_error *err)
 
 /* ---- before the question ---- */
 
-static enum ls_rc parse_names(struct job *j, struct table *t, struct ls_error *err)
+static struct table *add_table(struct job *j)
 {
-    const char *name = j->choice->names.items[t - j->tables], *as = j->choice->as;
+    j->tables = ls_resize_array(j->tables, j->count + 1, sizeof(*j->tables));
+    j->tables[j->count] = (struct table){0};
+    return &j->tables[j->count++];
+}
 
-    if (as != NULL && j->count > 1) {
-        return ls_error_set(err, LS_E_INVAL, "--as needs exactly one --table");
+/* A * outside of backticks. */
+static bool has_wildcard(const char *text)
+{
+    bool quoted = false;
+
+    for (; *text != '\0' && (quoted || *text != '*'); text++) {
+        quoted ^= *text == '`';
     }
-    if (!ls_ctl_split_table_name(name, &t->old_db, &t->old_name)) {
-        return ls_error_set(err, LS_E_INVAL, "--table needs DB.TABLE, not '%s'", name);
+    return *text != '\0';
+}
+
+static enum ls_rc parse_name(struct job *j, const char *name, struct ls_error *err)
+{
+    const char *as = j->choice->as, *rest = name;
+    LS_AUTO char *db = ls_ctl_take_name(&rest);
+
+    if (as != NULL && (j->choice->names.count > 1 || has_wildcard(name) || has_wildcard(as))) {
+        return ls_error_set(err, LS_E_INVAL, "--as needs exactly one --table, and no DB.*");
+    }
+    if (db != NULL && strcmp(rest, ".*") == 0 && (name[0] == '`' || !has_wildcard(db))) {
+        json_array_append_new(j->whole, ls_ctl_json_text(db));
+        return LS_OK;
+    }
+    struct table *t = add_table(j);
+    if (has_wildcard(name) || !ls_ctl_split_table_name(name, &t->old_db, &t->old_name)) {
+        return ls_error_set(err, LS_E_INVAL, "--table needs DB.TABLE or DB.*, not '%s'%s", name,
+                            has_wildcard(name) ? ". Put a name that has a * in backticks" : "");
     }
     name = as != NULL ? as : name;
     return ls_ctl_split_table_name(name, &t->db, &t->name)
@@ -139,18 +191,56 @@ static enum ls_rc gather_facts(struct job *j, struct table *t, struct ls_error *
     t->facts = (struct ls_restore_table_facts){t->db, t->name, .replace = j->choice->replace,
                                                .named_twice = find_table(j, t->db, t->name) != t};
     LS_EACH_JSON (row, rows) {
-        const char *name = ls_ctl_json_get(row, "name");
-
-        if (strcmp(name, t->name) == 0) {
+        if (ls_ctl_json_is(row, "name", t->name)) {
             t->facts.exists = true;
             t->facts.is_view = ls_ctl_json_is(row, "type", "VIEW");
         }
-        if (strncmp(name, STAGED, strlen(STAGED)) == 0) {
-            ls_ctl_warn("%s.%s is of another restore. Drop it if that no longer runs", t->db, name);
-        }
     }
-    t->aside = ls_ctl_format(ASIDE "%016" PRIx64, ls_hash64(t->name, strlen(t->name)));
-    return rc;
+    return rc != LS_OK
+               ? rc
+               : query_result(ls_presence_add(j->wanted, n, t->old_db, t->old_name), j, t, err);
+}
+
+static enum ls_rc gather_database(struct job *j, json_t *name, struct ls_error *err)
+{
+    LS_AUTO char *db = ls_ctl_format("%s", json_string_value(name));
+
+    LS_TRY(ls_check_query(fold_case(j->node, &db) && ls_presence_add(j->wanted, j->node, db, NULL),
+                          j->node, err));
+    json_string_set(name, db);
+    return LS_OK;
+}
+
+static enum ls_rc warn_of_work_tables(struct job *j, struct ls_error *err)
+{
+    json_auto_t *rows =
+        ls_ctl_rows(j->node,
+                    "SELECT TABLE_SCHEMA AS db, TABLE_NAME AS name FROM information_schema.TABLES "
+                    "WHERE LEFT(TABLE_NAME, %zu) = '" STAGED "'",
+                    strlen(STAGED));
+
+    LS_EACH_JSON (row, rows) {
+        ls_ctl_warn("%s.%s is of another restore. Drop it if that no longer runs",
+                    ls_ctl_json_get(row, "db"), ls_ctl_json_get(row, "name"));
+    }
+    return ls_check_query(rows != NULL, j->node, err);
+}
+
+static enum ls_rc decide_databases(const struct job *j, struct ls_error *err)
+{
+    LS_EACH_JSON (name, j->whole) {
+        struct ls_restore_database_facts facts = {
+            json_string_value(name), .replace = j->choice->replace, .suspect = j->rebuild->suspect};
+
+        LS_EACH_JSON (other, j->whole) {
+            facts.named_twice |= other != name && json_equal(other, name);
+        }
+        for (size_t i = 0; i < j->count; i++) {
+            facts.named_twice |= strcmp(j->tables[i].db, facts.db) == 0;
+        }
+        LS_TRY(ls_restore_plan_database(&facts, err));
+    }
+    return LS_OK;
 }
 
 static enum ls_rc decide(struct job *j, struct table *t, struct ls_error *err)
@@ -161,32 +251,38 @@ static enum ls_rc decide(struct job *j, struct table *t, struct ls_error *err)
 
 static enum ls_rc print_step(struct job *j, struct table *t, struct ls_error *err)
 {
-    json_auto_t *keys = ls_foreign_keys_read(j->node, LS_KEYS_AROUND, t->db, t->name);
-    json_t *key;
-    enum ls_rc rc = query_result(keys != NULL, j, t, err);
     bool replaces = t->action == LS_RESTORE_REPLACE;
-    size_t i;
 
     ls_ctl_say(replaces ? LS_CTL_WARN : LS_CTL_BOLD, "Copy its %s.%s into the cluster as %s.%s.%s",
                t->old_db, t->old_name, t->db, t->name,
                replaces ? " The present table is dropped, and all later changes to it are lost."
                         : "");
     json_auto_t *triggers = replaces ? ls_dependents_triggers(j->node, t->db, t->name) : NULL;
-    for (i = 0; i < json_array_size(triggers); i++) {
+    LS_EACH_JSON (trigger, triggers) {
         ls_ctl_say(LS_CTL_PLAIN,
                    "Its trigger %s is put back as it was then, or dropped if it is newer.",
-                   ls_ctl_json_get(json_array_get(triggers, i), "name"));
+                   ls_ctl_json_get(trigger, "name"));
     }
-    json_array_foreach(keys, i, key)
-    {
-        if (is_from_outside(j, key)) {
+    LS_EACH_JSON (key, j->keys) {
+        if (refers_from_outside(j, key, t) && !is_whole(j, ls_ctl_json_get(key, "db"))) {
             ls_ctl_say(LS_CTL_PLAIN,
                        "%s.%s refers to it, and stays as it is. If a cascade has changed that "
                        "table, name it with --table too.",
                        ls_ctl_json_get(key, "db"), ls_ctl_json_get(key, "child"));
         }
     }
-    return rc;
+    return LS_OK;
+}
+
+static void print_database_step(const struct job *j, const char *db)
+{
+    ls_ctl_say(j->choice->replace ? LS_CTL_WARN : LS_CTL_BOLD,
+               "Copy its database %s into the cluster, with its tables, sequences, views, "
+               "routines, triggers and events. %s",
+               db,
+               j->choice->replace
+                   ? "Those that exist are replaced, and all later changes to them are lost."
+                   : "Those that exist stay as they are.");
 }
 
 static enum ls_rc plan_tables(struct job *j, struct ls_error *err)
@@ -198,12 +294,22 @@ static enum ls_rc plan_tables(struct job *j, struct ls_error *err)
                             j->node->name);
     }
     LS_TRY(for_each(j, gather_facts, err));
+    LS_EACH_JSON (name, j->whole) {
+        LS_TRY(gather_database(j, name, err));
+    }
+    LS_TRY(warn_of_work_tables(j, err));
     /* Decides twice: only reading the backup shows whether it is suspect, and that takes long. */
+    LS_TRY(decide_databases(j, err));
     LS_TRY(for_each(j, decide, err));
-    LS_TRY(ls_rebuild_plan(j->rebuild, err));
+    LS_TRY(ls_presence_plan(j->wanted, j->rebuild, err));
+    LS_TRY(decide_databases(j, err));
     LS_TRY(for_each(j, decide, err));
     ls_rebuild_print_plan(j->rebuild, "a temporary directory");
     LS_TRY(open_session(j->node, err));
+    LS_TRY(read_keys(j, err));
+    LS_EACH_JSON (name, j->whole) {
+        print_database_step(j, json_string_value(name));
+    }
     return for_each(j, print_step, err);
 }
 
@@ -211,16 +317,20 @@ static enum ls_rc plan_tables(struct job *j, struct ls_error *err)
 
 static enum ls_rc read_blueprint(struct job *j, struct table *t, struct ls_error *err)
 {
-    return ls_blueprint_read(j->rebuild->server.node, t->old_db, t->old_name, &t->blueprint, err);
+    if (t->blueprint.keys != NULL) {
+        return LS_OK; /* it is a named one */
+    }
+    LS_TRY(ls_blueprint_read(j->rebuild->server.node, t->old_db, t->old_name, &t->blueprint, err));
+    ls_blueprint_drop_alter_triggers(&t->blueprint);
+    return LS_OK;
 }
 
 static enum ls_rc check_children(struct job *j, struct table *t, struct ls_error *err)
 {
-    json_auto_t *keys = ls_foreign_keys_read(j->node, LS_KEYS_AROUND, t->db, t->name);
-    enum ls_rc rc = query_result(keys != NULL, j, t, err);
+    enum ls_rc rc = LS_OK;
 
-    LS_EACH_JSON (key, keys) {
-        if (rc == LS_OK && is_from_outside(j, key) &&
+    LS_EACH_JSON (key, j->keys) {
+        if (rc == LS_OK && refers_from_outside(j, key, t) &&
             !ls_restore_key_fits(j->node, key, t->db, t->staged)) {
             rc = ls_error_set(err, LS_E_INVAL,
                               "the foreign key %s of %s.%s does not fit the restored %s: %.200s",
@@ -251,16 +361,6 @@ static enum ls_rc stage_table(struct job *j, struct table *t, struct ls_error *e
                             err);
 }
 
-static enum ls_rc stage_all(struct job *j, struct ls_error *err)
-{
-    LS_TRY(ls_rebuild_run(j->rebuild, NULL, err));
-    LS_TRY(open_session(j->rebuild->server.node, err));
-    LS_TRY(for_each(j, read_blueprint, err));
-    LS_TRY(open_session(j->node, err));
-    LS_TRY(for_each(j, stage_table, err));
-    return ls_check_interrupt(err);
-}
-
 static void drop_staged(struct job *j, const struct table *t)
 {
     if (open_session(j->node, NULL) != LS_OK ||
@@ -269,6 +369,88 @@ static void drop_staged(struct job *j, const struct table *t)
         ls_ctl_warn("Drop the work table %s.%s if it is still there: %s", t->db, t->staged,
                     j->node->error);
     }
+}
+
+static void free_table(struct table *t)
+{
+    ls_blueprint_free(&t->present);
+    ls_blueprint_free(&t->blueprint);
+    json_decref(t->triggers);
+    free(t->aside);
+    free(t->old_db);
+    free(t->old_name);
+    free(t->db);
+    free(t->name);
+    free(t->staged);
+}
+
+/* Runs the step, and leaves out each table of a whole database for which it fails, so that one
+ * table does not keep the others away. Tables that exist are replaced together or not at all. */
+static enum ls_rc for_each_possible(struct job *j, step_fn *step, struct ls_error *err)
+{
+    for (size_t i = 0; i < j->count;) {
+        struct table *t = &j->tables[i];
+        enum ls_rc rc = step(j, t, err);
+
+        if (rc == LS_OK) {
+            i++;
+            continue;
+        }
+        if (t->object == NULL || ls_ctl_interrupted() || j->node->mysql == NULL ||
+            (t->action == LS_RESTORE_REPLACE && t->staged != NULL)) {
+            return rc;
+        }
+        ls_databases_settle(t->object, err->text);
+        if (t->staged != NULL) {
+            drop_staged(j, t);
+        }
+        free_table(t);
+        memmove(t, t + 1, (--j->count - i) * sizeof(*t));
+        LS_TRY(open_session(j->rebuild->server.node, err));
+    }
+    return LS_OK;
+}
+
+/* Creates what the tables of the whole databases need, and adds them to the job. */
+static enum ls_rc begin_databases(struct job *j, struct ls_error *err)
+{
+    struct ls_databases *d = &j->databases;
+
+    d->servers = (struct ls_object_servers){j->rebuild->server.node, j->node};
+    d->reached_s = j->rebuild->server.reached_s;
+    LS_EACH_JSON (name, j->whole) {
+        LS_TRY(ls_databases_add(d, json_string_value(name), err));
+    }
+    LS_TRY(ls_databases_begin(d, err));
+    LS_EACH_JSON (o, d->objects) {
+        if (ls_databases_needs_table(o)) {
+            const char *db = ls_ctl_json_get(o, "db"), *name = ls_ctl_json_get(o, "name");
+
+            *add_table(j) = (struct table){
+                .old_db = ls_ctl_format("%s", db),
+                .old_name = ls_ctl_format("%s", name),
+                .db = ls_ctl_format("%s", db),
+                .name = ls_ctl_format("%s", name),
+                .object = o,
+                .action = ls_ctl_json_true(o, "replaces") ? LS_RESTORE_REPLACE : LS_RESTORE_CREATE};
+        }
+    }
+    return LS_OK;
+}
+
+/* A named table that cannot be restored fails before anything is created. */
+static enum ls_rc stage_all(struct job *j, struct ls_error *err)
+{
+    LS_TRY(ls_rebuild_run(j->rebuild, NULL, err));
+    LS_TRY(open_session(j->rebuild->server.node, err));
+    LS_TRY(for_each(j, read_blueprint, err));
+    LS_TRY(open_session(j->node, err));
+    LS_TRY(begin_databases(j, err));
+    LS_TRY(for_each_possible(j, read_blueprint, err));
+    LS_TRY(read_keys(j, err));
+    ls_ctl_step("Copying the tables into the cluster");
+    LS_TRY(for_each_possible(j, stage_table, err));
+    return ls_check_interrupt(err);
 }
 
 /* ---- the change ---- */
@@ -293,6 +475,8 @@ static enum ls_rc release_names(struct job *j, struct table *t, struct ls_error 
 {
     struct ls_ctl_node *n = j->node;
     struct ls_error ignored;
+
+    t->aside = ls_ctl_format(ASIDE "%016" PRIx64, ls_hash64(t->name, strlen(t->name)));
     bool done =
         ls_ctl_exec(n, "USE `%s`", t->db) && ls_ctl_exec(n, "DROP TABLE IF EXISTS `%s`", t->aside);
 
@@ -318,6 +502,9 @@ static enum ls_rc add_keys_and_triggers(struct job *j, struct table *t, struct l
             json_object_set_new(key, "parent", json_string(parent->staged));
         }
     }
+    if (t->object != NULL) {
+        ls_blueprint_keep_db_collation(&t->blueprint);
+    }
     return query_result(ls_ctl_exec(j->node, "USE `%s`", t->db) &&
                             ls_blueprint_attach(&t->blueprint, j->node, t->staged, t->name),
                         j, t, err);
@@ -333,7 +520,7 @@ static bool swap_tables(struct job *j)
         }
         ls_ctl_buf_sql(&pairs, ", `%s`.`%s` TO `%s`.`%s`", t->db, t->staged, t->db, t->name);
     }
-    return ls_ctl_exec(j->node, "RENAME TABLE %s", ls_ctl_buf_text(&pairs) + 1);
+    return j->count == 0 || ls_ctl_exec(j->node, "RENAME TABLE %s", ls_ctl_buf_text(&pairs) + 1);
 }
 
 static void warn_of_keys_and_triggers(const struct table *t)
@@ -378,6 +565,9 @@ static enum ls_rc drop_replaced(struct job *j, struct table *t, struct ls_error 
     size_t triggers = json_array_size(t->blueprint.triggers);
 
     warn_of_keys_and_triggers(t);
+    if (t->object != NULL) {
+        ls_databases_settle(t->object, NULL);
+    }
     ls_ctl_say(LS_CTL_GOOD,
                "Restored %s.%s as of seqno %" PRId64 ": %" PRId64
                " row%s, %zu foreign key%s, %zu trigger%s.",
@@ -390,17 +580,29 @@ static enum ls_rc drop_replaced(struct job *j, struct table *t, struct ls_error 
 
 static enum ls_rc check_keys(struct job *j, struct table *t, struct ls_error *err)
 {
-    json_auto_t *keys = ls_foreign_keys_read(j->node, LS_KEYS_AROUND, t->db, t->name);
-    enum ls_rc rc = query_result(keys != NULL, j, t, err);
-
-    LS_EACH_JSON (key, keys) {
-        bool is_ours = ls_ctl_json_number(key, "is_incoming", 0) == 0 || is_from_outside(j, key);
+    LS_EACH_JSON (key, j->keys) {
+        bool is_ours =
+            ls_foreign_key_has(key, LS_KEY_CHILD, t->db, t->name) || refers_from_outside(j, key, t);
 
         if (is_ours && !ls_restore_key_holds(j->node, key)) {
             json_array_append(j->broken_keys, json_object_get(key, "name"));
         }
     }
-    return rc;
+    return LS_OK;
+}
+
+/* Once for each database of which single tables are back under their own names. */
+static enum ls_rc warn_of_missing(struct job *j, struct table *t, struct ls_error *err)
+{
+    const struct table *first = j->tables;
+
+    while (strcmp(first->db, t->db) != 0) {
+        first++;
+    }
+    if (first == t && t->object == NULL && j->choice->as == NULL) {
+        ls_databases_warn_of_missing(j->databases.servers, t->db, j->missing);
+    }
+    return LS_OK;
 }
 
 static enum ls_ctl_exit execute(struct job *j)
@@ -435,10 +637,17 @@ static enum ls_ctl_exit execute(struct job *j)
         free(t->staged);
         t->staged = NULL;
     }
+    if (ls_databases_finish(&j->databases, &err) != LS_OK) {
+        return ls_ctl_fail(LS_CTL_FAILED,
+                           "The tables are restored, but not yet all views, routines and events. "
+                           "Repeat the command: %s",
+                           err.text);
+    }
     ls_dependents_warn_of_views(j->node, j->views, j->broken_views);
-    return for_each(j, check_keys, &err) == LS_OK
+    return read_keys(j, &err) == LS_OK && for_each(j, check_keys, &err) == LS_OK &&
+                   for_each(j, warn_of_missing, &err) == LS_OK
                ? LS_CTL_OK
-               : ls_ctl_fail(LS_CTL_PROBLEM, "Cannot check the foreign keys of %s", err.text);
+               : ls_ctl_fail(LS_CTL_PROBLEM, "Cannot check the foreign keys: %s", err.text);
 }
 
 static enum ls_ctl_exit restore(struct job *j)
@@ -446,8 +655,10 @@ static enum ls_ctl_exit restore(struct job *j)
     enum ls_ctl_exit code = LS_CTL_OK;
     struct ls_error err = {0};
 
-    if (for_each(j, parse_names, &err) != LS_OK) {
-        return ls_ctl_fail(LS_CTL_USAGE, "%s", err.text);
+    for (size_t i = 0; i < j->choice->names.count; i++) {
+        if (parse_name(j, j->choice->names.items[i], &err) != LS_OK) {
+            return ls_ctl_fail(LS_CTL_USAGE, "%s", err.text);
+        }
     }
     if (open_session(j->node, &err) != LS_OK) {
         return ls_ctl_fail(LS_CTL_FAILED, "%s", err.text);
@@ -462,12 +673,14 @@ static enum ls_ctl_exit restore(struct job *j)
     }
     json_t *result = ls_rebuild_json(j->rebuild);
     json_object_update_new(result,
-                           json_pack("{s:b, s:O, s:O, s:O, s:O}", "restored", confirmed, "tables",
-                                     j->restored, "broken_keys", j->broken_keys, "dropped_triggers",
-                                     j->dropped_triggers, "broken_views", j->broken_views));
+                           json_pack("{s:b, s:O, s:O, s:O, s:O, s:O}", "restored", confirmed,
+                                     "tables", j->restored, "broken_keys", j->broken_keys,
+                                     "dropped_triggers", j->dropped_triggers, "broken_views",
+                                     j->broken_views, "missing", j->missing));
+    const bool has_all = ls_databases_report(&j->databases, result);
     ls_ctl_print_json(result);
-    return j->rebuild->suspect || j->rebuild->incomplete || json_array_size(j->broken_keys) > 0 ||
-                   json_array_size(j->broken_views) > 0
+    return !has_all || j->rebuild->suspect || j->rebuild->incomplete ||
+                   json_array_size(j->broken_keys) > 0 || json_array_size(j->broken_views) > 0
                ? LS_CTL_PROBLEM
                : LS_CTL_OK;
 }
@@ -477,8 +690,10 @@ enum ls_ctl_exit ls_tables_restore(struct ls_rebuild *r, const struct ls_tables_
     struct job j = {.rebuild = r,
                     .choice = choice,
                     .node = ls_ctl_first_node(),
-                    .tables = ls_alloc(choice->names.count * sizeof(*j.tables)),
-                    .count = choice->names.count,
+                    .whole = json_array(),
+                    .databases = {.replace = choice->replace, .objects = json_array()},
+                    .wanted = json_array(),
+                    .missing = json_array(),
                     .restored = json_array(),
                     .broken_keys = json_array(),
                     .dropped_triggers = json_array(),
@@ -497,16 +712,13 @@ enum ls_ctl_exit ls_tables_restore(struct ls_rebuild *r, const struct ls_tables_
             ls_ctl_warn("Keys or triggers of %s.%s keep names that begin with " ASIDE ": %s", t->db,
                         t->name, j.node->error);
         }
-        ls_blueprint_free(&t->present);
-        json_decref(t->triggers);
-        free(t->aside);
-        ls_blueprint_free(&t->blueprint);
-        free(t->old_db);
-        free(t->old_name);
-        free(t->db);
-        free(t->name);
-        free(t->staged);
+        free_table(t);
     }
+    json_decref(j.whole);
+    json_decref(j.wanted);
+    json_decref(j.databases.objects);
+    json_decref(j.keys);
+    json_decref(j.missing);
     json_decref(j.restored);
     json_decref(j.broken_keys);
     json_decref(j.dropped_triggers);

@@ -1,4 +1,5 @@
-/* lockstepctl restore --table: brings tables as they were at a point into the running cluster. */
+/* lockstepctl restore --table: brings tables or databases as they were at a point into the running
+ * cluster. */
 #ifndef LS_CTL_CMD_RESTORE_TABLES_H
 #define LS_CTL_CMD_RESTORE_TABLES_H
 
