@@ -2,7 +2,7 @@
 #include "plugin/ctl/cmd/undo/plan.h"
 
 #include "plugin/ctl/archive/history/describe.h"
-#include "plugin/records/note.h"
+#include "plugin/ctl/cmd/undo/restore_advice.h"
 #include "wsrep/base/alloc.h"
 
 #include <inttypes.h>
@@ -168,32 +168,6 @@ static enum ls_rc take_rows(struct reading *r, const struct ls_change *c, struct
     return ls_spool_push(&r->plan->spool, &r->record, err);
 }
 
-struct naming {
-    const struct ls_logged_sql *sql;
-    struct ls_ctl_buf options;
-};
-
-/* A note also has the tables that foreign keys tie to those of the statement. */
-static void add_table_option(void *ctx, const char *db, const char *table)
-{
-    struct naming *n = ctx;
-    LS_AUTO char *name = ls_ctl_format("%s.%s", db, table);
-
-    if (table[0] != '\0' && ls_words_may_name(n->sql, table)) {
-        ls_ctl_buf_add(&n->options, " --table ");
-        ls_ctl_buf_shell(&n->options, name);
-    }
-}
-
-/* For the restore that brings back what a statement has changed; for free(). */
-static char *table_options(const struct ls_transaction *t, const struct ls_logged_sql *sql)
-{
-    struct naming n = {.sql = sql};
-
-    (void)ls_note_each(t->note.text, t->note.size, add_table_option, &n);
-    return n.options.size > 0 ? n.options.text : ls_ctl_format(" --table DB.TABLE");
-}
-
 static enum ls_rc take_change(void *ctx, const struct ls_change *c, struct ls_error *err)
 {
     struct ls_logged_sql sql = {c->text, c->text_size, c->db};
@@ -202,14 +176,13 @@ static enum ls_rc take_change(void *ctx, const struct ls_change *c, struct ls_er
 
     if (c->event.type == LS_EVENT_QUERY && ls_tables_are_named(r->plan->patterns, &sql)) {
         LS_AUTO_BUF struct ls_ctl_buf text = {0};
-        LS_AUTO char *tables = table_options(r->transaction, &sql);
+        LS_AUTO char *advice = ls_undo_restore_advice(r->transaction, &sql);
 
         ls_words_add_excerpt(&text, &sql, EXCERPT_BYTES);
         ls_undo_refuse(r->plan,
-                       "Seqno %" PRId64 " is a statement whose rows are not in the log: %s. Get "
-                       "the data from a backup with 'lockstepctl restore DIR --before %" PRId64
-                       "%s'. If the table exists, add --as DB.TABLE or --replace",
-                       r->transaction->seqno, text.text, r->transaction->seqno, tables);
+                       "Seqno %" PRId64 " is a statement whose rows are not in the log: %s. %s",
+                       r->transaction->seqno, text.text, advice);
+        r->plan->has_statement = true;
     }
     if (c->event.type == LS_EVENT_ANNOTATE && !r->takes) {
         r->statement.size = 0;

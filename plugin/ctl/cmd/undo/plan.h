@@ -59,6 +59,7 @@ struct ls_undo_plan {
     size_t table_count;
     json_t *opened;        /* by the statements that set opened_others: database to table to null */
     bool splits;           /* a transaction is taken back only in part */
+    bool has_statement;    /* the range has one, and its refusal has the advice */
     int64_t count;         /* of transactions */
     json_t *transactions;  /* the first few, described */
     struct ls_spool spool; /* records: the seqno, a table map event and a row event */

@@ -94,13 +94,20 @@ static enum ls_ctl_exit finish(const struct ls_undo_plan *p, bool done)
     LS_EACH_JSON (refusal, p->refusals) {
         ls_ctl_warn("%s", json_string_value(refusal));
     }
-    return !ls_undo_is_refused(p)
-               ? LS_CTL_OK
-               : ls_ctl_fail(LS_CTL_REFUSED,
-                             "Nothing was changed. 'lockstepctl log show %" PRId64
-                             "' prints the rows, and 'lockstepctl restore' makes a copy of the "
-                             "database as it was before",
-                             p->first);
+    if (!ls_undo_is_refused(p)) {
+        return LS_CTL_OK;
+    }
+    if (p->has_statement || p->count == 0) {
+        return ls_ctl_fail(LS_CTL_REFUSED, "Nothing was changed");
+    }
+    LS_AUTO char *show =
+        p->last > p->first ? ls_ctl_format("--rows --seqno %" PRId64 "-%" PRId64, p->first, p->last)
+                           : ls_ctl_format("show %" PRId64, p->first);
+    return ls_ctl_fail(LS_CTL_REFUSED,
+                       "Nothing was changed. 'lockstepctl log %s' prints the rows, and "
+                       "'lockstepctl restore' makes a copy of the "
+                       "database as it was before",
+                       show);
 }
 
 static enum ls_ctl_exit fail(const struct ls_error *err)
