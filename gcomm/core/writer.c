@@ -281,6 +281,8 @@ static struct ls_writer_node describe(struct ls_core *c, const struct ls_config 
         return (struct ls_writer_node){.write_ability = LS_WRITE_ABILITY_REFUSES};
     }
     const struct self_report *s = self ? &c->writer.own : &p->writer.reported;
+    const bool writer_restarts = !ls_uuid_is_zero(&config->plan.turn) &&
+                                 ls_uuid_equal(&config->plan.turn, &config->writer.id);
 
     return (struct ls_writer_node){
         .write_ability =
@@ -292,6 +294,7 @@ static struct ls_writer_node describe(struct ls_core *c, const struct ls_config 
         .limited = s->limited && config->format >= LS_FORMAT_LIMITED &&
                    config->plan.transparent_since != 0,
         .sync_grade = s->sync_grade,
+        .joined_index = writer_restarts ? m->joined_index : 0,
         .leads = self,
         .applied = self ? c->applied : p->progress.applied};
 }

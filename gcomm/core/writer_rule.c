@@ -109,6 +109,7 @@ static int fitness(const struct ls_writer_node *n)
                                                           : 0;
 }
 
+/* In a rolling restart, the node that has joined last has had its turn. */
 static bool is_better(const struct ls_writer_facts *f, const struct ls_writer_node *a,
                       const struct ls_writer_node *b)
 {
@@ -120,6 +121,7 @@ static bool is_better(const struct ls_writer_facts *f, const struct ls_writer_no
            : a->preferred != b->preferred         ? a->preferred
            : a->limited != b->limited             ? b->limited
            : (a->weight == 0) != (b->weight == 0) ? b->weight == 0
+           : a->joined_index != b->joined_index   ? a->joined_index > b->joined_index
            : a->leads != b->leads                 ? a->leads
                                                   : a->applied > b->applied;
 }

@@ -43,10 +43,11 @@ struct ls_writer_node {
     bool checked;             /* by a proxy */
     int64_t write_ability_us; /* for how long each of the two has been so */
     int64_t checked_us;
-    bool preferred;     /* by the operator (rule 54, the operator's plan) */
-    bool limited;       /* cluster.transparent is on, and its server lacks a part of that */
-    uint32_t weight;    /* 0 if it does not vote */
-    uint8_t sync_grade; /* see ls_sync_grade() */
+    bool preferred;        /* by the operator (rule 54, the operator's plan) */
+    bool limited;          /* cluster.transparent is on, and its server lacks a part of that */
+    uint32_t weight;       /* 0 if it does not vote */
+    uint8_t sync_grade;    /* see ls_sync_grade() */
+    uint64_t joined_index; /* of its admission while the writer has the turn to restart; else 0 */
     bool leads;
     int64_t applied;
 };

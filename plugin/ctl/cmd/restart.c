@@ -56,7 +56,7 @@ const struct ls_ctl_command ls_ctl_restart_command = {
         "Takes the cluster's turn to restart, drains the node, restarts its server, waits until it "
         "is `Synced` and votes, and puts it back into rotation. Run it as root on the node. "
         "Started "
-        "on several nodes at once, it restarts one after the other. A "
+        "on several nodes at once, it restarts one after the other, and the writer last. A "
         "node that was drained before stays drained, and one that is stopped is started.\n\n"
         "It first tries the option files, and exits with 4 if the server would refuse them. With "
         "`--start-command` it leaves that out.\n\n"

@@ -17,6 +17,7 @@
 #include "plugin/ctl/host/service.h"
 #include "plugin/ctl/os/host.h"
 #include "wsrep/base/logger.h"
+#include "wsrep/os/clock.h"
 #include "wsrep/os/file.h"
 #include "wsrep/os/listen.h"
 
@@ -27,6 +28,7 @@
 #define POLL_US 200000
 #define SPARE_US 60000000
 #define DRAIN_US 30000000
+#define YIELD_US 3000000 /* a waiting command takes a free turn well within this */
 #define END_TRIES 3
 #define BEACON "lockstep-restart"
 #define MARK "Drained by 'lockstepctl restart', which removes this file.\n"
@@ -110,9 +112,28 @@ static enum ls_ctl_exit finish(struct ls_ctl_node *n)
                        n->name, n->error);
 }
 
+struct yielding {
+    int64_t free_us;  /* since when the turn could have been taken; 0: it cannot */
+    int64_t until_us; /* so that --timeout is not used up */
+};
+
+/* The writer restarts last, so that its clients move once: it leaves the turn to the other nodes
+ * until that has been free for a while. */
+static bool yields_turn(const struct ls_ctl_node *n, struct yielding *y)
+{
+    const int64_t now_us = ls_clock_us();
+
+    if (!ls_ctl_status_is(n, "lockstep_writer", "ON") || !ls_restart_another_serves(n) ||
+        ls_restart_turn(n, NULL) != LS_TURN_FREE) {
+        return false;
+    }
+    y->free_us = y->free_us != 0 ? y->free_us : now_us;
+    return now_us - y->free_us < YIELD_US && now_us < y->until_us;
+}
+
 /* NULL if the node may go ahead; else for free(). The turn is kept only if the cluster can spare
  * the node then, because the node that is in the way may need a restart itself. */
-static char *try_turn(struct ls_ctl_node *n, bool force, bool *queued)
+static char *try_turn(struct ls_ctl_node *n, bool force, struct yielding *y, bool *queued)
 {
     char *why = NULL;
     bool turns = ls_restart_takes_turns(n) && ls_ctl_has_quorum(n);
@@ -121,8 +142,15 @@ static char *try_turn(struct ls_ctl_node *n, bool force, bool *queued)
     if (why == NULL && !force) {
         why = ls_restart_obstacle(n);
     }
+    if (why != NULL) {
+        y->free_us = 0;
+    }
     if (why != NULL || !turns || ls_ctl_common.dry_run) {
         return why;
+    }
+    if (yields_turn(n, y)) {
+        *queued = true;
+        return ls_ctl_format("%s is the writer, and lets other nodes restart first", n->name);
     }
     if (!ls_restart_take_turn(n)) {
         return ls_ctl_format("the turn cannot be taken: %s", n->error);
@@ -145,8 +173,10 @@ static enum ls_ctl_exit await_turn(struct ls_ctl_node *n, const struct ls_restar
     char *why;
     LS_AUTO char *reported = ls_ctl_format("%s", "");
     bool queued, hopeless = false;
+    struct yielding yielding = {
+        .until_us = r->timeout_us > 0 ? wait.since_us + r->timeout_us - YIELD_US : INT64_MAX};
 
-    while (code == LS_CTL_OK && (why = try_turn(n, r->force, &queued)) != NULL) {
+    while (code == LS_CTL_OK && (why = try_turn(n, r->force, &yielding, &queued)) != NULL) {
         ls_wait_renew_if(&wait, queued && r->timeout_us == 0);
         hopeless = ls_ctl_status_number(n, "lockstep_expected_size", 0) == 1 || ls_ctl_has_left(n);
         if (n->error_number == ER_SPECIFIC_ACCESS_DENIED_ERROR) {

@@ -12,8 +12,9 @@
 #define SHORT_US 1000000
 
 /* A node is words: its write ability; "new" if that has just changed; "checked"; "lately" if that
- * or its absence has just begun; "preferred", "limited", "weightless", "leads" and "ahead". Its
- * syncs take 1 ms, or "20ms", "200ms" or an "unmeasured" time. */
+ * or its absence has just begun; "preferred", "limited", "weightless", "leads" and "ahead";
+ * "restarted" if it has joined last, and the writer has the turn. Its syncs take 1 ms, or "20ms",
+ * "200ms" or an "unmeasured" time. */
 static const struct row {
     const char *name;
     const char *writer; /* NULL: none. With "young" it was appointed just now. With "again" or
@@ -60,6 +61,8 @@ static const struct row {
     {"a slow node comes last", "refuses", {"able 200ms leads", "able"}, LS_MOVE_REFUSED, 1},
 
     {"a drain", "drained", {"drained", "able new"}, LS_MOVE_DRAINED, 1},
+    {"in a rolling restart", "drained", {"able leads ahead", "able restarted"}, LS_MOVE_DRAINED, 1},
+    {"not to a late node", "drained", {"able", "late restarted"}, LS_MOVE_DRAINED, 0},
     {"of a new writer", "drained young", {"able", "able"}, LS_MOVE_NONE, 0},
     {"without a successor that can commit", "drained", {"late", "stalled"}, LS_MOVE_NONE, 0},
 
@@ -108,6 +111,7 @@ static struct ls_writer_node node_of(const char *words)
                                                                : has(words, "20ms")       ? 20000
                                                                : has(words, "unmeasured") ? 0
                                                                                           : 1000),
+                                   .joined_index = has(words, "restarted"),
                                    .leads = has(words, "leads"),
                                    .applied = has(words, "ahead")};
 }
