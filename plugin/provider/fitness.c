@@ -80,7 +80,8 @@ static void sample_clients(struct ls_provider *p, struct ls_fitness_sample *s)
     s->refuses_writes |= s->phase == LS_PHASE_DONOR && ls_server_donor_rejects_queries();
 }
 
-static void sample_engine(struct ls_engine *e, struct ls_fitness_sample *s)
+/* Returns the writer's id. */
+static struct ls_uuid sample_engine(struct ls_engine *e, struct ls_fitness_sample *s)
 {
     struct ls_engine_stats stats;
 
@@ -93,6 +94,7 @@ static void sample_engine(struct ls_engine *e, struct ls_fitness_sample *s)
     s->disk_full = stats.log_full;
     s->disk_drains = ls_engine_log_drains(e);
     s->queue_limit = ls_engine_flow_limit(e);
+    return stats.writer.id;
 }
 
 /* clustercheck's file is empty, and lockstepctl writes a line into its own. */
@@ -196,7 +198,7 @@ void ls_fitness_tick(struct ls_provider *p)
                                   .queue = ls_queue_length(&p->queue)};
     s.big_waiting = ls_stall_count_big(p, s.applied, s.delivered);
     sample_drain(p, &s);
-    sample_engine(e, &s);
+    const struct ls_uuid writer = sample_engine(e, &s);
 
     ls_mutex_lock(&p->lock);
     if (p->stall.component != p->cluster.components) {
@@ -204,6 +206,8 @@ void ls_fitness_tick(struct ls_provider *p)
         p->stall.head_seqno = 0;
         memset(memory, 0, sizeof(*memory));
     }
+    s.writer = ls_uuid_equal(&writer, &p->cluster.self);
+    s.checked = p->root->proxy_checked;
     sample_state(p, &s);
     sample_clients(p, &s);
     sample_members(p, e, &s);

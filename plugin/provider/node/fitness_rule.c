@@ -11,6 +11,7 @@
 #define THROTTLING_US 2000000
 #define OWN_DDL_US 15000000 /* on top of other DDL's time: its client must not lose the answer */
 #define SLOWEST_BYTES_PER_MS 128 /* of an applier that works */
+#define IN_USE_US 60000000 /* after a commit, where no proxy shows that the writer has clients */
 #define OUTRUN_US 30000000
 #define CATCH_UP_US 10000000
 #define REPAY_EVERY 4 /* a backlog must shrink by one for so many applied write-sets */
@@ -277,6 +278,17 @@ static uint32_t allow_backlog(struct ls_fitness_memory *m, const struct ls_fitne
     return allowed > s->queue_limit ? (uint32_t)allowed : 0;
 }
 
+/* A writer that left flow control would fall behind, and its clients would lose their sessions for
+ * the sake of a job on another node. So it paces that job, as long as they can commit in time. */
+static bool serves_as_writer(const struct ls_fitness_memory *m, const struct ls_fitness_sample *s,
+                             const struct ls_fitness *v)
+{
+    bool has_clients =
+        s->checked || (m->committed_us != 0 && s->now_us - m->committed_us < IN_USE_US);
+
+    return s->writer && has_clients && v->lag_us < s->stall_us;
+}
+
 /* A node that leaves is behind one that stays, so they never all leave. If a majority is slow, that
  * is the cluster's speed. With a full disk all nodes are stalled and none is ahead. */
 static enum ls_fitness_move choose_move(const struct ls_fitness_memory *m,
@@ -292,7 +304,7 @@ static enum ls_fitness_move choose_move(const struct ls_fitness_memory *m,
         return LS_FITNESS_LEAVE_STUCK;
     }
     return f->slow && 2 * (s->disk_full ? f->synced : f->ahead) > s->peer_count &&
-                   (s->disk_full || !v->busy)
+                   (s->disk_full || !(v->busy || serves_as_writer(m, s, v)))
                ? LS_FITNESS_LEAVE_SLOW
                : LS_FITNESS_STAY;
 }
@@ -327,6 +339,9 @@ struct ls_fitness ls_fitness_step(struct ls_fitness_memory *m, const struct ls_f
     struct facts f = observe(m, s);
     struct ls_fitness v = {.drained = s->drained && !s->hides_drain};
 
+    if (m->now_us != 0 && s->commits != m->commits) {
+        m->committed_us = s->now_us;
+    }
     decide_health(m, s, &f, &v);
     decide_clients(m, s, &f, &v);
     note_excuses(m, s, &f, &v);

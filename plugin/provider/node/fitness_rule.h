@@ -50,6 +50,8 @@ struct ls_fitness_sample {
     int64_t now_us;
     enum ls_phase phase;
     bool leader;
+    bool writer;
+    bool checked; /* by a proxy */
     bool drained;
     bool hides_drain;    /* it has started with clustercheck's file, and the tool awaits Synced */
     bool refuses_writes; /* it is read-only, rejects queries, or would not replicate */
@@ -134,6 +136,7 @@ struct ls_fitness_memory {
     int64_t overtaken_us;            /* since a Synced peer has finished the head, */
     int64_t outrun_us;               /* and since a second one has */
     int64_t busy_credit_us, large_credit_us, lock_credit_us; /* see lasts() */
+    int64_t committed_us;                   /* when a client last committed; 0: none has */
     int64_t excused_us;                     /* when a move last would not have helped */
     int64_t throttled_us;                   /* time with flow control less that without, bounded */
     int64_t held_us;                        /* total time for which only it held big write-sets */

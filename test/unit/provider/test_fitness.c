@@ -64,6 +64,8 @@ static void set_facts(const struct row *r)
     s->stall_us = has(r, "patient") ? 20 * SECOND_US : LS_WRITER_STALL_US;
     s->big_waiting = has(r, "flood") ? LS_FITNESS_BIG_MAX : has(r, "series") ? 2 : s->head.big;
     s->leader = has(r, "leader");
+    s->writer = has(r, "writer");
+    s->checked = has(r, "checked");
     s->blocked = has(r, "barred");
     s->lock_stays = s->blocked || has(r, "between");
     s->queued = has(r, "queued");
@@ -212,6 +214,10 @@ static const struct row table[] = {
 
     {"slow", "CC", "", 10, 1, 4500, ""},
     {"then too long", "CC", "", 10, 1, 1000, "left-slow"},
+    {"a slow writer", "CC", "writer commits", 10, 1, 20000, ""},
+    {"then the role moves", "CC", "commits", 10, 1, 1100, "left-slow"},
+    {"an idle one behind a proxy", "CC", "writer checked", 10, 1, 20000, ""},
+    {"one without clients", "CC", "writer", 10, 1, 5500, "left-slow"},
     {"the slower of two", "C", "", 10, 1, 5500, "left-slow"},
     {"the faster of two", "L", "", 10, 1, 20000, ""},
     {"most are slow", "CL", "", 10, 1, 20000, ""},
