@@ -6,9 +6,11 @@
 #include "plugin/provider/mariadb/server/abi/symbols.h"
 
 #include "wsrep/base/alloc.h"
+#include "wsrep/base/text.h"
 #include "wsrep/os/thread.h"
 
 #include <limits.h>
+#include <stdint.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -29,7 +31,7 @@ static size_t measure_line(void *connection)
 }
 
 /* A statement can have NULs, so its end is the last one in the buffer. */
-static char *read_once(void *connection, size_t *len)
+static char *read_once(void *connection, size_t enough, size_t *len)
 {
     const size_t line = measure_line(connection);
 
@@ -42,7 +44,7 @@ static char *read_once(void *connection, size_t *len)
             free(all);
             return NULL;
         }
-        if (end - line < size - LINE_SIZE) {
+        if (end - line < size - LINE_SIZE || end - line >= enough) {
             *len = end - line;
             return memmove(all, all + line, *len + 1);
         }
@@ -51,13 +53,13 @@ static char *read_once(void *connection, size_t *len)
     return NULL;
 }
 
-char *ls_client_text(size_t *len)
+static char *read_text(size_t enough, size_t *len)
 {
     void *connection = ls_symbols.describe != NULL ? ls_server_connection() : NULL;
 
     *len = 0;
     for (int i = 0; connection != NULL && i < READ_ATTEMPTS; i++) {
-        char *text = read_once(connection, len);
+        char *text = read_once(connection, enough, len);
 
         if (text != NULL) {
             return text;
@@ -65,4 +67,18 @@ char *ls_client_text(size_t *len)
         ls_thread_sleep(RETRY_US);
     }
     return NULL;
+}
+
+char *ls_client_text(size_t *len)
+{
+    return read_text(SIZE_MAX, len);
+}
+
+void ls_client_text_beginning(char *out, size_t size)
+{
+    size_t len = 0;
+    char *text = read_text(size, &len);
+
+    ls_text_copy(out, size, text != NULL ? text : "");
+    free(text);
 }

@@ -8,13 +8,11 @@
 #include "plugin/provider/mariadb/server/sql/local_sql.h"
 
 #include "wsrep/base/text.h"
-#include "wsrep/os/thread.h"
 
 #include <stdlib.h>
 #include <string.h>
 
-#define TRIES_MAX 100
-#define RETRY_US 100
+#define HEAD_SIZE 768
 #define PARTY_STATEMENT_SIZE 4096
 
 /* The first columns of SHOW PROCESSLIST. */
@@ -30,23 +28,9 @@ static const char *describe(char *buffer, size_t size, size_t statement_size)
                : "";
 }
 
-/* The server leaves the statement out while another thread has the connection's lock. */
-const char *ls_description_statement(char *buffer, size_t size)
-{
-    for (int i = 0; i < TRIES_MAX; i++) {
-        const char *line = strchr(describe(buffer, size, size - LS_DESCRIPTION_HEAD_SIZE), '\n');
-
-        if (line != NULL) {
-            return line + 1;
-        }
-        ls_thread_sleep(RETRY_US);
-    }
-    return "";
-}
-
 struct ls_party ls_description_party(void)
 {
-    char buffer[LS_DESCRIPTION_HEAD_SIZE + PARTY_STATEMENT_SIZE];
+    char buffer[HEAD_SIZE + PARTY_STATEMENT_SIZE];
     const char *text = describe(buffer, sizeof(buffer), PARTY_STATEMENT_SIZE);
     struct ls_party party;
 
@@ -87,8 +71,7 @@ static bool begins_with(const char *text, const char *head)
 static enum role find_role(void *connection)
 {
     static const char marker[] = ", query id ";
-    char buffer[LS_DESCRIPTION_HEAD_SIZE], address[LS_CLIENT_IP_SIZE],
-        command[LS_DESCRIPTION_COMMAND_SIZE];
+    char buffer[HEAD_SIZE], address[LS_CLIENT_IP_SIZE], command[LS_DESCRIPTION_COMMAND_SIZE];
     const char *at = strstr(describe(buffer, sizeof(buffer), 1), marker);
 
     if (at == NULL) {

@@ -1,18 +1,11 @@
 /* What the server's public description of this thread's connection says. It serves where the
- * connection's command and query may not be read, as without patches. */
+ * connection's command may not be read, as without patches. client_text.h reads its statement. */
 #ifndef LS_PROVIDER_MARIADB_SERVER_SESSION_DESCRIPTION_H
 #define LS_PROVIDER_MARIADB_SERVER_SESSION_DESCRIPTION_H
 
 #include "plugin/provider/mariadb/formats/deadlock_report.h"
 
 #include <stdbool.h>
-#include <stddef.h>
-
-/* Returns the beginning of the running statement, which lies in `buffer`; "" if there is none. The
- * description before it takes up to LS_DESCRIPTION_HEAD_SIZE bytes of that. The caller must not
- * hold the connection's lock. */
-#define LS_DESCRIPTION_HEAD_SIZE 768
-const char *ls_description_statement(char *buffer, size_t size);
 
 /* Returns the connection's id, account and statement, as far as they can be read without a wait. */
 struct ls_party ls_description_party(void);

@@ -4,6 +4,7 @@
 #include "plugin/provider/mariadb/server/abi/mirror.h"
 #include "plugin/provider/mariadb/server/abi/server.h"
 #include "plugin/provider/mariadb/server/abi/symbols.h"
+#include "plugin/provider/mariadb/server/session/client_text.h"
 #include "plugin/provider/mariadb/server/session/description.h"
 #include "plugin/provider/mariadb/server/session/replayed_statement.h"
 #include "plugin/provider/mariadb/server/session/session.h"
@@ -12,14 +13,12 @@
 
 #include "wsrep/base/alloc.h"
 #include "wsrep/base/logger.h"
-#include "wsrep/base/text.h"
 
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #define BEGINNING_SIZE 1024
-#define STATEMENT_MAX (16 << 20)
 
 /* The last commit of this thread. */
 static _Thread_local struct {
@@ -42,11 +41,13 @@ static struct ls_lexer at_verb(const char *statement, struct ls_sql_text *text)
     return ls_statement_parse(text).at_verb;
 }
 
-static void read_beginning(char out[BEGINNING_SIZE])
+/* Returns the running statement, for free(). */
+static char *read_statement(void)
 {
-    char buffer[LS_DESCRIPTION_HEAD_SIZE + BEGINNING_SIZE];
+    size_t len = 0;
+    char *text = ls_client_text(&len);
 
-    ls_text_copy(out, BEGINNING_SIZE, ls_description_statement(buffer, sizeof(buffer)));
+    return text != NULL ? text : ls_strdup("");
 }
 
 void ls_plain_answers_note_commit(void)
@@ -54,7 +55,7 @@ void ls_plain_answers_note_commit(void)
     commit.is_of_client = is_needed() && !ls_description_is_of_replica();
     commit.ends_transaction = commit.is_of_client && ls_server_is_in_transaction();
     if (commit.is_of_client) {
-        read_beginning(commit.beginning);
+        ls_client_text_beginning(commit.beginning, BEGINNING_SIZE);
     }
 }
 
@@ -80,14 +81,14 @@ static void close_connection(const char *why)
 static bool forgets_error(void)
 {
     char command[LS_DESCRIPTION_COMMAND_SIZE];
-    char *buffer = ls_alloc_raw(STATEMENT_MAX);
+    char *statement = read_statement();
     struct ls_sql_text text;
 
-    struct ls_lexer s = at_verb(ls_description_statement(buffer, STATEMENT_MAX), &text);
+    struct ls_lexer s = at_verb(statement, &text);
     const bool may_loop = strchr(text.at, '?') != NULL &&
                           (!ls_lexer_is(&s, "INSERT|REPLACE") || ls_lexer_seek(&s, "SELECT"));
 
-    free(buffer);
+    free(statement);
     if (!may_loop || !ls_own_session_known()) {
         return false;
     }
@@ -114,9 +115,9 @@ void ls_plain_answers_lost(void)
 /* The statement that EXECUTE has run is gone by now, apart from its beginning. */
 static void answer_autocommit(void)
 {
-    char *buffer = ls_alloc_raw(STATEMENT_MAX);
+    char *statement = read_statement();
     struct ls_sql_text text;
-    struct ls_lexer s = at_verb(ls_description_statement(buffer, STATEMENT_MAX), &text);
+    struct ls_lexer s = at_verb(statement, &text);
     const bool is_prepared = ls_lexer_is(&s, "EXECUTE");
 
     s = is_prepared ? at_verb(commit.beginning, &text) : s;
@@ -124,7 +125,7 @@ static void answer_autocommit(void)
         ls_replayed_returns_rows(s, ls_lexer_is(&s, "SELECT|WITH"))) {
         (void)ls_server_fail_statement(LS_REPLAYED_NO_RESULT);
     }
-    free(buffer);
+    free(statement);
 }
 
 /* A stored program has given way to the statement that calls it by now. */
@@ -136,7 +137,7 @@ static void answer_transaction(void)
     if (ls_replayed_only_commits(at_verb(commit.beginning, &text), ls_mirror_chains_commits())) {
         return;
     }
-    read_beginning(now);
+    ls_client_text_beginning(now, sizeof(now));
     if (strcmp(now, commit.beginning) == 0) {
         (void)ls_server_fail_statement(LS_REPLAYED_NOT_RUN);
     } else {
