@@ -3,6 +3,9 @@
 
 #include "plugin/sql/statement.h"
 
+#include <string.h>
+#include <strings.h>
+
 static enum ls_command of_definition(const struct ls_statement *st)
 {
     if (st->target == LS_ON_INDEX) {
@@ -127,12 +130,28 @@ bool ls_command_may_copy_online(const struct ls_statement *st)
            !has_last(st->body, "ALGORITHM", "INPLACE|NOCOPY|INSTANT");
 }
 
+/* Also in a collation's name, an introducer or a string. */
+static bool mentions_utf8_alias(const struct ls_lexer *from)
+{
+    const size_t len = strlen("utf8");
+
+    for (const char *at = from->at; (size_t)(from->end - at) >= len; at++) {
+        if (strncasecmp(at, "utf8", len) == 0 &&
+            ((size_t)(from->end - at) < strlen("utf8mb") ||
+             strncasecmp(at, "utf8mb", strlen("utf8mb")) != 0)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 bool ls_command_changes_parsing(const struct ls_statement *st)
 {
     for (struct ls_lexer s = st->settings; s.size > 0; ls_lexer_next(&s)) {
         const struct ls_lexer name = ls_lexer_bare(&s);
 
-        if (ls_lexer_is(&name, "sql_mode|old_mode|old")) {
+        if (ls_lexer_is(&name, "sql_mode") ||
+            (ls_lexer_is(&name, "old_mode|old") && mentions_utf8_alias(&st->at_verb))) {
             return true;
         }
     }

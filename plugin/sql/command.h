@@ -26,7 +26,7 @@ bool ls_command_may_name_foreign_key(const struct ls_statement *st);
  * names a lock or an algorithm which excludes that, or that manages partitions. */
 bool ls_command_may_copy_online(const struct ls_statement *st);
 
-/* Whether its SET STATEMENT names a variable under which the server parses statements. */
+/* Whether its SET STATEMENT names a variable under which the server may parse it differently. */
 bool ls_command_changes_parsing(const struct ls_statement *st);
 
 /* Whether it is an account statement with CURRENT_USER or CURRENT_ROLE. */
