@@ -5,6 +5,7 @@
 . "$(dirname "$0")/apply_again.sh"
 other_engines keep
 test_begin
+[ "${PATCHES:-}" != no ] || test_skip "a node without patches waits for the space before its first attempt"
 must cluster_start_with_tmpdirs
 must sql 1 "CREATE DATABASE t; USE t; CREATE TABLE b (id INT PRIMARY KEY, b LONGBLOB); CREATE TABLE k (id INT PRIMARY KEY);
     CREATE TABLE filler (id INT PRIMARY KEY); CREATE TABLE mover LIKE filler; CREATE TABLE slots (slot INT PRIMARY KEY, v INT) ENGINE = MyISAM;

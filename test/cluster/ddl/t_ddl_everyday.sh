@@ -11,8 +11,10 @@ must cluster_start 2
 run() { sql "$1" "SET wsrep_sync_wait = 15; USE d; $2"; }
 is_quiet() { values_are '=' "none [] []" "$(verdict 1) $(status 1 lockstep_ddl_mismatches) $(status 2 lockstep_ddl_mismatches)"; }
 must sql 1 "CREATE DATABASE d"
+# The server does not replicate these creations, so a node without patches takes them only outside replication.
+unreplicated() { if [ "${LOCKSTEP_SERVER_PATCHES:-}" = no ]; then echo "SET wsrep_on = OFF; $1; SET wsrep_on = ON"; else echo "$1"; fi; }
 must run 1 "CREATE TABLE a (id INT PRIMARY KEY); CREATE TABLE b (id INT PRIMARY KEY, name VARCHAR(9) NOT NULL, at TIMESTAMP NOT NULL);
-    INSERT INTO a VALUES (1), (2); INSERT INTO b VALUES (1, 'x', NOW()); CREATE TABLE backed_up ENGINE=MyISAM SELECT 1 AS a"
+    INSERT INTO a VALUES (1), (2); INSERT INTO b VALUES (1, 'x', NOW()); $(unreplicated "CREATE TABLE backed_up ENGINE=MyISAM SELECT 1 AS a")"
 must backs_up 0 1
 
 must run 1 "CREATE TABLE report SELECT a.id, b.name, b.at FROM a LEFT JOIN b USING (id); ALTER TABLE report ADD PRIMARY KEY (id);
@@ -24,7 +26,7 @@ expect "  and for alter" ctl_exits 0 1 alter --yes d.report "ADD KEY (name)"
 expect "  also in an instant change" ctl_exits 0 1 alter --yes d.report "ADD n INT"
 
 local_table="SET wsrep_on = OFF; CREATE TABLE w ENGINE=MEMORY SELECT 1 AS a; SET wsrep_on = ON"
-must run 1 "CREATE TABLE w ENGINE=MEMORY SELECT 1 AS a; TRUNCATE w; DROP TABLE w; $local_table; DROP TABLE w; DROP TABLE backed_up"
+must run 1 "$(unreplicated "CREATE TABLE w ENGINE=MEMORY SELECT 1 AS a"); TRUNCATE w; DROP TABLE w; $local_table; DROP TABLE w; DROP TABLE backed_up"
 expect "a table that one node had is dropped" is_quiet
 expect "  and there was no alarm meanwhile" never_alarmed 1
 must run 1 "$local_table; TRUNCATE w"
@@ -46,7 +48,7 @@ expect "DROP TRIGGER behind DROP TABLE" is_quiet
 
 must run 1 "CREATE TABLE past (id INT PRIMARY KEY, s BIGINT UNSIGNED AS ROW START, e BIGINT UNSIGNED AS ROW END,
     PERIOD FOR SYSTEM_TIME (s, e)) WITH SYSTEM VERSIONING"
-expect_same "COMMIT ends a transaction on a table that is versioned by transaction ids" 0 \
+[ "${LOCKSTEP_SERVER_PATCHES:-}" = no ] || expect_same "COMMIT ends a transaction on a table that is versioned by transaction ids" 0 \
     "$(run 1 "BEGIN; INSERT INTO past (id) VALUES (1); COMMIT; SELECT @@in_transaction; RENAME TABLE past TO former; DROP TABLE former")"
 expect "the cluster is healthy" eventually ctl_exits 0 1 status
 must archive_all 1

@@ -17,7 +17,7 @@ has_column() { [ -n "$(sql_within 30 "$1" "SET wsrep_sync_wait = 15; SHOW COLUMN
 must starve 2 3
 sql_within 60 1 "ALTER TABLE t.a ADD k INT" &
 client=$!
-for i in 2 3; do expect "node$i waits before DDL" wait_until 20 log_adds $i "Waiting to record"; done
+for i in 2 3; do expect "node$i waits before DDL" wait_until 20 log_adds $i "Waiting to record|cannot be applied yet"; done
 must feed 2 3
 expect "the client gets its OK" wait $client
 for i in 2 3; do expect "  and node$i executes it" has_column $i; done

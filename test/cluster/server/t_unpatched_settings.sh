@@ -4,9 +4,10 @@ export LOCKSTEP_SERVER_PATCHES=no
 . "$(dirname "$0")/lib.sh"
 test_begin
 must cluster_start 2
+# Only for a table with a key USING HASH do the appliers of MariaDB 10.11 compute a stored column again.
 must sql 1 "CREATE DATABASE t; USE t; CREATE USER plain$IDENTIFIED; GRANT ALL ON t.* TO plain;
-    CREATE TABLE part (id INT PRIMARY KEY, g DECIMAL(40, 30) AS (id / 7) STORED);
-    CREATE TABLE found (id INT PRIMARY KEY, g INT AS (CONCAT('a', CHAR(10), id) RLIKE '^a.') STORED);
+    CREATE TABLE part (id INT PRIMARY KEY, k TEXT UNIQUE, g DECIMAL(40, 30) AS (id / 7) STORED);
+    CREATE TABLE found (id INT PRIMARY KEY, k TEXT UNIQUE, g INT AS (CONCAT('a', CHAR(10), id) RLIKE '^a.') STORED);
     CREATE TABLE twice (id INT PRIMARY KEY, g VARCHAR(20) AS (CONCAT('/', 2 * id)) STORED);
     CREATE TABLE feeder (id INT PRIMARY KEY); CREATE TRIGGER feeds AFTER INSERT ON feeder FOR EACH ROW INSERT INTO part (id) VALUES (NEW.id);
     CREATE PROCEDURE adds() INSERT INTO part (id) VALUES (1); CREATE PROCEDURE sets() SET div_precision_increment = 0;
