@@ -39,7 +39,9 @@ expect "a node that crashes before gets the row too" tables_equal "1 2 3" t.k
 
 log_mark 3
 must chmod a-w "$(node_dir 3)/data/t"
-must sql 1 "CREATE TABLE t.later LIKE t.k; INSERT INTO t.later VALUES (1)"
+is_not_executed() { sql 3 "$1" 2>&1 | grep "^ERROR 1180 .*Not executed on any node.*may not write" >/dev/null; }
+expect "an origin refuses DDL that it could not write" is_not_executed "CREATE VIEW t.v AS SELECT 1"
+must sql 1 "CREATE VIEW t.v AS SELECT 1; CREATE TABLE t.later LIKE t.k; INSERT INTO t.later VALUES (1)"
 expect "DDL waits for its directory" wait_until 30 log_adds 3 "may not write in"
 must chmod u+w "$(node_dir 3)/data/t"
 expect "  and then runs" tables_equal "1 2 3" t.later

@@ -3,6 +3,7 @@
 
 #include "plugin/provider/apply/context.h"
 #include "plugin/provider/apply/progress.h"
+#include "plugin/provider/apply/retry.h"
 #include "plugin/provider/apply/votes.h"
 #include "plugin/provider/client/context.h"
 #include "plugin/provider/client/locked.h"
@@ -474,6 +475,18 @@ static wsrep_buf_t events_of(const struct request *r)
     return r->action_count > 0 ? r->action[0] : (wsrep_buf_t){"", 0};
 }
 
+/* The statement would fail on this node alone, which would then have to leave. */
+static bool refuses_for_files(struct ls_provider *p)
+{
+    struct ls_error err = {0};
+
+    if (!ls_retry_lacks_files(p, &local.run, &err)) {
+        return false;
+    }
+    ls_error_wrap(&err, LS_E_IO, "Not executed on any node. Use another node, or remove the cause");
+    return ls_server_fail_statement(err.text);
+}
+
 /* Fills `local` for a new statement. Returns false, with the client's error set, if it is refused.
  */
 static bool examine(struct ls_provider *p, const struct request *r)
@@ -495,6 +508,9 @@ static bool examine(struct ls_provider *p, const struct request *r)
     ls_evidence_before(p, r->keys, r->key_count, again, &local);
     local.run.note = (wsrep_buf_t){local.note, local.note_size};
     local.run.events = events_of(r);
+    if (refuses_for_files(p)) {
+        return false;
+    }
     if (ls_origin_build_consider(p, &local)) {
         local.flags = LS_DDL_FLAGS_HELD;
     }
