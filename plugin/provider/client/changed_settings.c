@@ -41,7 +41,7 @@ static atomic_bool has_changers;
 /* Appliers, older sessions and open tables keep the former value, so this lasts. */
 static _Atomic uint32_t of_globals;
 
-static atomic_bool was_division_set; /* by any statement since the start */
+static atomic_bool was_any_set; /* by any statement since the start */
 /* The query id of this thread's statement, if its end must close a table. */
 static _Thread_local unsigned long long opener;
 
@@ -96,8 +96,8 @@ static uint32_t set_in(const char *text, size_t len, bool is_one, unsigned scope
     struct reading r = {.scopes = scopes};
 
     ls_assignments_each(&(struct ls_sql_text){text, len, 0}, is_one, note_name, &r);
-    if ((r.traits & LS_TRAIT_DIVIDING_COLUMN) != 0) {
-        atomic_store(&was_division_set, true);
+    if ((r.traits & ~NEW_TABLE) != 0) {
+        atomic_store(&was_any_set, true);
     }
     return r.traits;
 }
@@ -219,7 +219,7 @@ bool ls_changed_settings_shape_table(void)
 
 bool ls_changed_settings_concern_reads(void)
 {
-    return atomic_load(&was_division_set);
+    return atomic_load(&was_any_set);
 }
 
 const char *ls_changed_settings_lock(unsigned long long query_id, uint32_t traits, bool writes)
@@ -230,14 +230,14 @@ const char *ls_changed_settings_lock(unsigned long long query_id, uint32_t trait
     }
     const uint32_t for_statement = set_for_statement() & traits;
 
-    if (((for_statement | of_session()) & traits & LS_TRAIT_DIVIDING_COLUMN) != 0) {
+    if (((for_statement | of_session()) & traits) != 0) {
         opener = query_id;
     }
     return writes && for_statement != 0 ? by_session : NULL;
 }
 
-/* An open table divides with the precision of the session that has opened it, also for later ones
- * and for appliers. This FLUSH closes the unused tables, and waits for none. */
+/* An open table keeps the precision and the compiled patterns of the session that has opened it,
+ * also for later ones and for appliers. This FLUSH closes the unused tables, and waits for none. */
 void ls_changed_settings_end(unsigned long long query_id, const char *text, size_t len,
                              bool has_failed)
 {
