@@ -70,7 +70,7 @@ has_record() { health_get 1 /history | jq -e '[.[].report.local_commits] | .[-3]
 must wait_until 60 has_record
 must browser_open "$(health_url 1 /ui)"
 must all_well
-must browser_press Tab Tab Home
+must browser_press Tab Tab Tab Tab Home # past the links to two nodes
 is_from_before() { browser_true 'new Date(new Date().toDateString() + " " + document.querySelector("#commits h3 small")
     .textContent.slice(3)) < performance.timeOrigin - 5000'; }
 expect "a page that has just been opened has the time before" is_from_before
@@ -91,7 +91,7 @@ expect_silent "the console has no error" browser_errors
 picture light
 
 say "  keyboard, dark scheme, phone"
-must browser_press Tab Left
+must browser_press Tab Tab Tab Left
 expect "the keyboard chooses the time span" browser_true 'document.querySelector("#span :checked").value === "300"'
 must browser_press Left Tab Left Left
 expect "and reads an earlier value" shows '#commits h3' '^Commits at [0-9:]{8}$'

@@ -41,13 +41,15 @@ for unit in lockstep-archive lockstep-backup.timer; do
     expect "db4 runs $unit, also after a boot" on 4 sh -c "systemctl is-enabled --quiet $unit && systemctl is-active --quiet $unit"
 done
 expect "other users cannot read its key" on 4 runuser -u nobody -- test ! -r /etc/lockstep/archive.key
-step 6 "ssh db2"
+borrow operating/load-balancers.md "Choose a configuration" 6 "lockstepctl haproxy >"
+borrow operating/load-balancers.md "Add or remove a node" 6 "haproxy --runtime"
 step 1 "lockstepctl drain"
 ANSWER=y step 2 "lockstepctl remove db1"
 says "take db1 out of each one"
 shell 1 "$(grep -o 'systemctl disable.*' "$LS_WORK/output")"
 expect_same "db1 runs nothing of the cluster" 0 "$(on 1 ps -eo comm | grep -cE 'mariadbd|lockstep')"
-step 6 "ssh db2"
+EDIT=s/db1/db2/ borrow operating/load-balancers.md "Choose a configuration" 6 "lockstepctl haproxy >"
+borrow operating/load-balancers.md "Add or remove a node" 6 "disable server"
 expect "the proxy lists the present nodes" on 6 sh -c "grep -q 'server db4' /etc/haproxy/haproxy.cfg && ! grep 'server db1' /etc/haproxy/haproxy.cfg"
 must ask 2 "SET GLOBAL event_scheduler = ON"
 EXIT=1 step 2 "lockstepctl status"
