@@ -1,6 +1,7 @@
 /* lockstepctl verify. */
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/compare/compare.h"
+#include "plugin/ctl/compare/definitions.h"
 #include "plugin/ctl/compare/known_differences.h"
 #include "plugin/ctl/compare/report.h"
 
@@ -26,7 +27,9 @@ static bool is_covered(void *ctx, const json_t *object)
 
     return targets->count > 0
                ? ls_verify_targets_have(targets, object)
-               : !ls_ctl_json_is(object, "db", "mysql") && !ls_ctl_json_is(object, "db", "sys");
+               : (!ls_ctl_json_is(object, "db", "mysql") && !ls_ctl_json_is(object, "db", "sys")) ||
+                     ls_verify_has_configuration(ls_ctl_json_get(object, "db"),
+                                                 ls_ctl_json_get(object, "name"));
 }
 
 static enum ls_ctl_exit verify(struct ls_verify_targets *targets)
@@ -63,7 +66,8 @@ const struct ls_ctl_command ls_ctl_verify_command = {
     .description =
         "Compares the definitions of databases, tables, views, triggers, routines and events, and "
         "the rows of each table in chunks. Names the table and the key or key range of each "
-        "difference. Without arguments it takes all databases but `mysql` and `sys`. It changes "
+        "difference. Without arguments it takes all databases but `mysql` and `sys`, and of "
+        "`mysql` the time zones and shared settings. It changes "
         "no data, and also works on a Galera cluster.\n\n"
         "A difference is reported only if it shows with all nodes at the same seqno. On a busy "
         "cluster, commits are paused briefly to take such snapshots.\n\n"

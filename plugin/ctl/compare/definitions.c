@@ -5,6 +5,7 @@
 #include "plugin/ctl/cluster/privileges.h"
 #include "plugin/ctl/compare/align.h"
 #include "plugin/ctl/compare/report.h"
+#include "plugin/settings/table.h"
 #include "plugin/sql/null_defaults.h"
 
 #include <mysqld_error.h>
@@ -446,9 +447,16 @@ bool ls_verify_has_accounts(const char *db, const char *table)
                "global_priv db tables_priv columns_priv procs_priv proxies_priv roles_mapping");
 }
 
+bool ls_verify_has_configuration(const char *db, const char *table)
+{
+    return strcmp(db, "mysql") == 0 &&
+           ls_is_among(table, "time_zone time_zone_leap_second time_zone_name time_zone_transition "
+                              "time_zone_transition_type " LS_SHARED_TABLE);
+}
+
 bool ls_verify_is_system_table(const char *db, const char *table)
 {
-    return ls_verify_has_accounts(db, table) ||
+    return ls_verify_has_accounts(db, table) || ls_verify_has_configuration(db, table) ||
            (strcmp(db, "mysql") == 0 && strcmp(table, "func") == 0);
 }
 
@@ -467,7 +475,8 @@ static void compare_tables(struct ls_verify *v, const struct ls_verify_targets *
     LS_EACH_JSON (item, all) {
         const char *name = ls_ctl_json_get(item, "name");
         if ((is_named(s, db, name) || (whole && !is_local(db, name)) ||
-             (s->count == 0 && ls_verify_is_system_table(db, name))) &&
+             (s->count == 0 && (v->accounts ? ls_verify_is_system_table(db, name)
+                                            : ls_verify_has_configuration(db, name)))) &&
             is_wanted(v, item)) {
             json_array_append(wanted, item);
         }
@@ -540,7 +549,7 @@ json_t *ls_verify_schemas(struct ls_verify *v, struct ls_verify_target *targets,
     for (size_t i = 0; i < json_array_size(databases) && ls_verify_goes_on(v); i++) {
         json_t *database = json_array_get(databases, i);
         const char *db = ls_ctl_json_get(database, "db");
-        if (count == 0 && v->accounts && strcmp(db, "mysql") == 0) {
+        if (count == 0 && strcmp(db, "mysql") == 0) {
             compare_tables(v, &s, db, false, tables);
         }
         if (!wants_database(&s, db) || !is_wanted(v, database)) {

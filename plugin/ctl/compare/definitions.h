@@ -13,7 +13,9 @@ json_t *ls_verify_schemas(struct ls_verify *v, struct ls_verify_target *targets,
 
 /* It is one of the tables in which the server keeps accounts and their privileges. */
 bool ls_verify_has_accounts(const char *db, const char *table);
-/* Those and the table of loadable functions, which are compared with v->accounts. */
+/* It has time zones or shared settings. These are compared without targets. */
+bool ls_verify_has_configuration(const char *db, const char *table);
+/* Both, and the table of loadable functions. The rest is compared with v->accounts. */
 bool ls_verify_is_system_table(const char *db, const char *table);
 
 /* The text that is compared. JSON null if the object is missing; NULL after an error. */

@@ -92,9 +92,12 @@ static bool wants(void *ctx, const json_t *object)
     if (!ls_ctl_json_is(object, "kind", "table")) {
         return json_object_get(w->began, "db") == NULL;
     }
+    /* The time zones are too large to be read after each DDL statement. */
+    const char *name = ls_ctl_json_get(object, "name");
     return order(object, w->began) >= 0 &&
            (w->is_pass || number_of(object, "created") >= number_of(w->now, "since") ||
-            is_known(w, object) || ls_verify_is_system_table(db, ls_ctl_json_get(object, "name")));
+            is_known(w, object) ||
+            (ls_verify_is_system_table(db, name) && !ls_verify_has_configuration(db, name)));
 }
 
 /* Also what is excluded or was dropped, and so differs no more. */
