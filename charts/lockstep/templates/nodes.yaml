@@ -50,6 +50,7 @@ spec: {{- include "lockstep.nodeSpec" . }}
               valueFrom:
                 fieldRef: {fieldPath: status.podIP}
             - {name: LOCKSTEP_LINGER, value: "15"}
+            - {name: LOCKSTEP_SHARED_SETTINGS, value: "no"}
             {{- /* With a binary log, the server_id is part of each GTID. */}}
             {{- if not (regexMatch "(?m)^log.bin( |$)" $options) }}
             - {name: LOCKSTEP_SERVER_ID, value: ordinal}

@@ -219,6 +219,7 @@ expect_same "and is ready" active "$(shows mariadb ActiveState)"
 must node_start 2
 expect "others join it" cluster_wait_size 2 1 2
 must keys_table 1 t.k
+must inside_ctl set max_digest_length=2048 wait_timeout=600 >/dev/null
 # killed WHO...: rows that the server of the unit has acknowledged, then its end.
 killed() {
     load_start "$1" 1 t.k
@@ -239,6 +240,7 @@ command_has() { inside cat "/proc/$(shows mariadb MainPID)/cmdline" | tr '\0' ' 
 was_told() { command_has "wsrep.start.position"; }
 expect "which it has asked for by itself, since galera_recovery may never end" eval "command_has mariadbd && ! was_told"
 expect "nothing is lost" nothing_lost alone 1 t.k
+expect_same "and it has the shared settings, also one that was pending" "2048 600" "$(sql 1 "SELECT @@max_digest_length, @@wait_timeout" | xargs)"
 must inside systemctl stop mariadb
 drop_ins=$dir/units/mariadb.service.d
 printf '[Service]\nExecStart=\nExecStart=/bin/true\n' >"$drop_ins/00-own.conf"

@@ -8,11 +8,13 @@
 #include "plugin/ctl/cluster/cluster.h"
 #include "plugin/ctl/cluster/jobs.h"
 #include "plugin/ctl/cluster/login.h"
+#include "plugin/ctl/cluster/shared_settings.h"
 #include "plugin/ctl/cmd/standalone/catch_up.h"
 #include "plugin/ctl/cmd/standalone/convert.h"
 #include "plugin/ctl/host/node_files.h"
 #include "plugin/ctl/host/restart.h"
 #include "plugin/ctl/host/service.h"
+#include "plugin/settings/rules.h"
 #include "wsrep/os/file.h"
 
 #include <inttypes.h>
@@ -214,6 +216,22 @@ static void report(const char *name, int64_t seqno, const char *others)
     }
 }
 
+/* Only the provider follows their table. */
+static void report_shared_settings(struct ls_ctl_node *n)
+{
+    json_auto_t *rows = n->mysql != NULL ? ls_ctl_shared_rows(n) : NULL;
+
+    LS_EACH_JSON (row, rows) {
+        const char *name = ls_ctl_json_get(row, "name");
+
+        if (ls_shared_is_allowed(name) && !ls_shared_is_option(name)) {
+            ls_ctl_warn("The cluster's setting %s=%s is no longer in force. To keep it, add it to "
+                        "the server's option file, and restart",
+                        name, ls_ctl_json_get(row, "value"));
+        }
+    }
+}
+
 static enum ls_ctl_exit convert(struct ls_ctl_node *n)
 {
     bool node = is_configured_as_node(), runs_node = n->provider != LS_CTL_NO_PROVIDER;
@@ -235,6 +253,7 @@ static enum ls_ctl_exit convert(struct ls_ctl_node *n)
     code = left ? finish(n) : code;
     if (code == LS_CTL_OK && left) {
         report(name, seqno, others);
+        report_shared_settings(n);
     }
     if (code == LS_CTL_OK) {
         ls_ctl_print_json(json_pack("{s:b, s:o*}", "standalone", left, "seqno",

@@ -93,7 +93,9 @@ unsigned ls_globals_set(struct ls_own_session *s, const char *name, const char *
     if (!ls_shared_is_number(value)) {
         return execute(s, err, "SET GLOBAL %s = '%s'", name, value);
     }
-    unsigned error = execute(s, err, "SET GLOBAL %s = %s", name, value);
+    /* Otherwise the server cuts any number to its range. */
+    unsigned error = execute(s, err, "SET sql_mode = 'STRICT_ALL_TABLES'");
+    error = error != 0 ? error : execute(s, err, "SET GLOBAL %s = %s", name, value);
     snprintf(query, sizeof(query), "SELECT @@GLOBAL.%s", name);
     if (error == 0 && ls_own_session_query(s, query, take_value, taken) == 0 &&
         ls_shared_is_number(taken) && !ls_shared_is_same(name, value, taken)) {
