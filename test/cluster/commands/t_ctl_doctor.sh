@@ -54,7 +54,9 @@ expect "two syncs" finding double-sync note node1 "two syncs"
 expect "frequent causal reads" finding causal-reads note node1 wsrep_sync_wait
 expect "an option that only one node has set" finding differences warning "" "log.sync is 'majority' on node1; 'none' on node2"
 expect "exactly the differences, and no other spelling of one period" ctl_json '{f["problem"].split()[0] for f in j["findings"]
-    if f["check"] == "differences"} == {"log.sync", "evs.suspect_timeout", "sql_mode", "wsrep_sst_method"}'
+    if f["check"] == "differences"} == {"log.sync", "evs.suspect_timeout", "sql_mode", "wsrep_sst_method", "pc.ignore_sb",
+    "max_statement_time", "lock_wait_timeout", "default_storage_engine", "wsrep_trx_fragment_size",
+    "innodb_flush_log_at_trx_commit", "innodb_flush_log_at_timeout"}'
 expect "exactly the tables that need a change" ctl_json '{f["check"]: [t.replace(chr(96), "|") for t in f["tables"]]
     for f in j["findings"] if "tables" in f}
     == {"primary-key": ["|d|.|T|", "|d|.|it" + chr(39) + "s ü|||"], "storage-engine": ["|d|.|m|"]}'

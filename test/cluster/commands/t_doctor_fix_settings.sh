@@ -17,7 +17,7 @@ add_options 2 "cert.optimistic_pa=no;fc.time_limit=PT0S;pc.ignore_sb=yes;pc.igno
 remove_option 1 gcache.size
 must cluster_launch
 must keys_table 1 t.k
-set_on() { ctl_exits 0 "$1" set "$2"; }
+set_on() { ctl_exits 0 "$1" set --temporary "$2"; }
 
 follow durability "" "set innodb_flush_log_at_trx_commit=1" sql 1 "SET GLOBAL innodb_flush_log_at_trx_commit=1"
 must sql 1 "SET GLOBAL innodb_flush_log_at_trx_commit=0"
@@ -44,8 +44,8 @@ as_printed replication-settings innodb_autoinc_lock_mode 2
 as_printed replication-settings default_storage_engine 2
 as_printed replication-settings secure_timestamp 2
 as_printed applier-timeouts max_binlog_cache_size 2
-advised differences _server "Use one value in the option files of all nodes, and restart"
-configure 2 character-set-server=utf8mb4 collation-server=utf8mb4_general_ci
+advised differences _server "lockstepctl set collation_server="
+must ctl_exits 0 1 set collation_server=utf8mb4_general_ci
 if [ -n "$(sql 2 "SHOW VARIABLES LIKE 'character_set_collations'")" ]; then
     advised differences character_set_collations "Set character_set_collations='' in the option file"
     configure 2 "character_set_collations=''"
@@ -73,7 +73,7 @@ for setting in skip mysqldump "mysqldump, GLOBAL wsrep_sync_wait=1" rsync; do
     as_printed sst-method "is ${setting%,*}" 1 2
     cured
 done
-follow differences wsrep_sync_wait "Use one value on all nodes" sql 2 "SET GLOBAL wsrep_sync_wait=0"
+follow differences wsrep_sync_wait "lockstepctl set wsrep_sync_wait=1" ctl_exits 0 1 set wsrep_sync_wait=1
 must sql 2 "SET GLOBAL unique_checks=OFF, foreign_key_checks=OFF, wsrep_trx_fragment_size=1000, wsrep_slave_threads=1, wsrep_debug=SERVER"
 follow slow-settings Debug "Set wsrep_debug=NONE" sql 2 "SET GLOBAL wsrep_debug=NONE"
 must set_on 2 debug=yes

@@ -12,6 +12,8 @@ void ls_doctor_check_server(struct ls_doctor *d, const struct ls_ctl_node *n);
 
 /* Runs the check differences, which nodes.c lists. */
 void ls_doctor_check_differences(struct ls_doctor *d);
+/* Adds to the node's status what that check needs. */
+void ls_doctor_read_chosen_variables(struct ls_ctl_node *n);
 
 /* Runs the check sst-tables, which safety.c lists. */
 void ls_doctor_check_outside_tables(struct ls_doctor *d);

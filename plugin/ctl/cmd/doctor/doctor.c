@@ -54,6 +54,7 @@ static void read_server_status(struct ls_ctl_node *n, size_t index, void *ctx)
 
         json_object_set(n->status, names[i], json_object_get(json_array_get(rows, 0), "Value"));
     }
+    ls_doctor_read_chosen_variables(n);
 }
 
 /* ---- output ---- */
