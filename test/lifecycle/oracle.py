@@ -10,7 +10,7 @@ from pymysql.constants import ER
 from sqlgen.node import Node, query
 from sqlgen.snapshot import Snapshot
 
-from . import ledger, recovery, stock
+from . import ledger, recovery, shared, stock
 from .base import CLIENT_BOUND, COMMAND_BOUND, SCRUB_BOUND, Finding, wait_until
 from .excuses import Excuse
 from .host import Host
@@ -202,6 +202,7 @@ def settle(world):
 def check_all(world, number):
     settle(world)
     check_equal(world)
+    shared.check(world)
     world.check_logs()
     world.excuses.close(Excuse.DAMAGE)
     if world.damaged:

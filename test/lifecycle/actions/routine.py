@@ -1,9 +1,11 @@
 """Everyday commands. They may be refused, and they run during faults too."""
 from collections.abc import Callable
 
-from ..action import MANNERS, action, need, operate
+from .. import shared
+from ..action import MANNERS, Step, action, complete, need, operate
 from ..base import CLIENT_BOUND, Finding, wait_until
 from ..command import Result
+from ..host import Host
 from ..world import World
 
 
@@ -67,7 +69,21 @@ def role(world, host, step):
 @action("set", option=("gcs.fc_limit=4", "log.retention=PT1M", "log.disk_share=5", "pc.weight=2", "pc.weight=1"),
         flags=("", "--all"), **MANNERS)
 def set_option(world, host, step):
-    operate(world, host, step, f"set {step.flags} {step.option}")
+    flags = f"{step.flags} {'' if world.is_upgrading else '--temporary'}"
+    operate(world, host, step, f"set {flags} {step.option}")
+
+
+@action("set", needs_health=True, variable=tuple(shared.DEFAULTS), value=(2048, 4096, 0), **MANNERS)
+def setting(world: World, host: Host, step: Step) -> None:
+    """The value 0 takes the setting back."""
+    need(not world.is_upgrading)
+    line = f"set {step.variable}={step.value}" if step.value else f"set --reset {step.variable}"
+    result = complete(world, host, step, line)
+    wanted = str(step.value) if step.value else None
+    expect_effect(world, result,
+                  lambda: all(shared.stored_on(node).get(step.variable) == wanted for node in world.nodes()))
+    if result.ok and world.is_calm:
+        shared.check(world)
 
 
 @action("admin-login", flags=("--rotate", "", "--from=10.77.0.%"), **MANNERS)
