@@ -16,6 +16,7 @@ enum ls_text_keys {
 struct ls_table_write {
     bool inserts, updates, deletes;
     bool changes_referenced; /* an update may change one of traits.links.columns */
+    bool keeps_searched;     /* the updates are known to change none of traits.searched */
     bool skips_foreign_key_checks, skips_unique_checks;
     enum ls_text_keys text_keys;
 };

@@ -37,8 +37,9 @@ enum ls_trait {
 
 /* All zero describes a table of which nothing is known. */
 struct ls_table_traits {
-    uint64_t name; /* a hash of it, the same on all nodes */
-    uint32_t has;  /* enum ls_trait */
+    uint64_t name;     /* a hash of it, the same on all nodes */
+    uint32_t has;      /* enum ls_trait */
+    uint64_t searched; /* the set of columns that its full-text indexes have (links.h) */
     struct ls_table_links links;
     struct ls_weighted_columns texts;
 };

@@ -44,7 +44,9 @@ static struct ls_table_write describe(struct walk *w, const struct ls_row_event 
         .updates = e->updates,
         .deletes = e->deletes,
         .changes_referenced = e->updates && w->traits.links.reached != 0 &&
-                              ls_update_may_change(&e->map, &e->event, w->traits.links.columns)};
+                              ls_update_may_change(&e->map, &e->event, w->traits.links.columns),
+        .keeps_searched = e->updates && w->traits.searched != 0 &&
+                          !ls_update_may_change(&e->map, &e->event, w->traits.searched)};
 }
 
 static void find_unrepeatable(void *ctx, const struct ls_row_event *e)

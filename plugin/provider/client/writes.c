@@ -88,16 +88,18 @@ static void read_rows(const struct reading *r, const struct ls_row_event *e)
     w->inserts_repeatable_ids |= r->trx->may_repeat_ids && e->inserts &&
                                  !w->inserts_repeatable_ids &&
                                  ls_generated_ids_may_repeat(t->names);
-    const uint64_t referenced = t->traits.links.columns;
-    const struct ls_table_write write = {.inserts = e->inserts,
-                                         .updates = e->updates,
-                                         .deletes = e->deletes,
-                                         .changes_referenced =
-                                             e->updates && referenced != 0 &&
-                                             ls_update_may_change(&e->map, &e->event, referenced),
-                                         .skips_foreign_key_checks = e->skips_foreign_key_checks,
-                                         .skips_unique_checks = e->skips_unique_checks,
-                                         .text_keys = ls_cut_texts_of_event(&t->traits, e)};
+    const uint64_t referenced = t->traits.links.columns, searched = t->traits.searched;
+    const struct ls_table_write write = {
+        .inserts = e->inserts,
+        .updates = e->updates,
+        .deletes = e->deletes,
+        .changes_referenced =
+            e->updates && referenced != 0 && ls_update_may_change(&e->map, &e->event, referenced),
+        .keeps_searched =
+            e->updates && searched != 0 && !ls_update_may_change(&e->map, &e->event, searched),
+        .skips_foreign_key_checks = e->skips_foreign_key_checks,
+        .skips_unique_checks = e->skips_unique_checks,
+        .text_keys = ls_cut_texts_of_event(&t->traits, e)};
     ls_order_add(&w->order, &t->traits, &write);
     t->has_cut_text |= write.text_keys == LS_TEXT_KEYS_CUT;
     if ((r->flags & LS_WS_TRX_END) == 0) {

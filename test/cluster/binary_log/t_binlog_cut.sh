@@ -10,7 +10,7 @@ innodb-flush-log-at-trx-commit=1"
 must with_plugin
 must cluster_start_on_disks 1 700
 must keys_table 1 t.k
-must sql 1 "CREATE TABLE t.doc (id SERIAL, w TEXT, FULLTEXT (w))"
+must sql 1 "CREATE TABLE t.doc (FTS_DOC_ID SERIAL, w TEXT)"
 
 # write NAME: its last commit syncs InnoDB.
 write() { { seq -f "INSERT INTO t.k VALUES ('$1%g');" 20 && echo "INSERT INTO t.doc (w) VALUES ('$1');"; } | client 1; }

@@ -9,7 +9,7 @@ innodb-flush-log-at-trx-commit=1"
 must with_plugin
 must cluster_start 3
 must keys_table 1 t.k t.own
-must sql 1 "CREATE TABLE t.doc (id SERIAL, w TEXT, FULLTEXT (w))"
+must sql 1 "CREATE TABLE t.doc (FTS_DOC_ID SERIAL, w TEXT)"
 insert="INSERT INTO t.k VALUES (UUID())"
 
 syncs() { echo $(($(status "$1" Innodb_data_fsyncs) - $(status "$1" lockstep_managed_syncs))); }

@@ -14,19 +14,21 @@ must node_start 1 --wsrep-new-cluster
 COUNT=30
 must sql 1 "CREATE DATABASE d; USE d; CREATE TABLE t (id SERIAL, n INT, b MEDIUMBLOB); CREATE TABLE fired LIKE t;
     CREATE TABLE parent (id INT PRIMARY KEY); CREATE TABLE child (id INT, FOREIGN KEY (id) REFERENCES parent (id) ON UPDATE CASCADE);
-    CREATE TABLE doc (id SERIAL, n INT, w TEXT, FULLTEXT (w));
+    CREATE TABLE doc (id SERIAL, n INT, w TEXT, FULLTEXT (w)); CREATE TABLE numbered (FTS_DOC_ID SERIAL, w TEXT, FULLTEXT (w));
     INSERT INTO t (n) VALUES (0); INSERT INTO parent VALUES (0); INSERT INTO child VALUES (0); INSERT INTO doc VALUES (1, 0, 'apple')"
 must client 1 d <<<"DELIMITER //
     CREATE TRIGGER saves BEFORE INSERT ON fired FOR EACH ROW BEGIN SAVEPOINT s; INSERT INTO t (n) VALUES (1); END//"
 
 insert="INSERT INTO t (n) VALUES (1)"
 saved="BEGIN; SAVEPOINT s; $insert; RELEASE SAVEPOINT s; COMMIT"
-always_synced="INSERT INTO doc (w) VALUES ('pear')"
+always_synced="INSERT INTO numbered (w) VALUES ('pear')"
 plain=("$insert" "$saved"
     "UPDATE t SET n = n + 1 WHERE id = 1"
     "BEGIN; $insert; DELETE FROM t WHERE id = LAST_INSERT_ID(); $insert; COMMIT"
     "BEGIN; $insert; SAVEPOINT s; $insert; ROLLBACK TO s; COMMIT"
     "INSERT INTO fired (n) VALUES (1)"
+    "INSERT INTO doc (w) VALUES ('pear')"
+    "UPDATE doc SET n = n + 1 WHERE id = 1"
     "UPDATE parent SET id = id + 1"
     "INSERT INTO t (b) VALUES (REPEAT('x', 20000))")
 
@@ -75,7 +77,7 @@ for binlog in --skip-log-bin --log-bin=bin; do
     must restart "" $binlog
     for flush in 0 1; do
         check "Any other commit" $flush "${plain[@]}"
-        check "A write that is" $flush "$always_synced" "BEGIN; SAVEPOINT s; $always_synced; COMMIT"
+        check "A write that is" $flush "$always_synced" "UPDATE doc SET w = UUID() WHERE id = 1" "BEGIN; SAVEPOINT s; $always_synced; COMMIT"
     done
     check "Any other commit" 2 "$insert" "$saved"
     more=$([ $binlog = --skip-log-bin ] && echo 0 || echo 1) check "A write that is" 3 "$insert" "$saved"

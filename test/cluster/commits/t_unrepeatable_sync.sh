@@ -39,7 +39,10 @@ redo_is() {
 base=0
 
 expect "an update of a full-text table" redo_is written "UPDATE doc SET w = 'banana' WHERE id = @i"
-expect "an insert into it" redo_is written "DELETE FROM doc WHERE id = @i; INSERT INTO doc VALUES (@i, NULL, 'cherry')"
+expect "a REPLACE in it" redo_is written "REPLACE INTO doc VALUES (@i, NULL, 'cherry')"
+expect "a deletion from it" redo_is written "DELETE FROM doc WHERE id = @i"
+expect "not an insert into it" redo_is spared "INSERT INTO doc VALUES (@i - 5, NULL, 'cherry')"
+expect "nor an update of another column" redo_is spared "UPDATE doc SET s = 100, w = w WHERE id = @i"
 expect "a cascade that reaches it through another table" redo_is written "DELETE FROM top WHERE id = @i"
 expect "a stream" redo_is written "SET wsrep_trx_fragment_size = 1; UPDATE doc SET w = 'banana' WHERE id = @i"
 expect "a trigger's MyISAM row" redo_is written "INSERT INTO fired VALUES (@i, 0)"

@@ -31,7 +31,10 @@ static const struct row {
     {"cascade into full-text", PLAIN, PLAIN | LS_TRAIT_FULLTEXT, true, "yynn"},
     {"cascade into an unreadable table", PLAIN, LS_TRAIT_UNKNOWN, true, "yynn"},
     {"unknown foreign keys", PLAIN, 0, false, "ynnn"},
-    {"full-text", PLAIN | LS_TRAIT_FULLTEXT, 0, true, "nnnn"},
+    {"full-text", PLAIN | LS_TRAIT_FULLTEXT, 0, true, "ynnn"},
+    {"full-text and FTS_DOC_ID", PLAIN | LS_TRAIT_FULLTEXT | LS_TRAIT_OWN_DOC_ID, 0, true, "nnnn"},
+    {"full-text and versioned", PLAIN | LS_TRAIT_FULLTEXT | LS_TRAIT_VERSIONED, 0, true, "nnnn"},
+    {"full-text in another engine", LS_TRAIT_PRIMARY_KEY | LS_TRAIT_FULLTEXT, 0, true, "nnnn"},
     {"FTS_DOC_ID", PLAIN | LS_TRAIT_OWN_DOC_ID, 0, true, "nnnn"},
     {"another engine", LS_TRAIT_PRIMARY_KEY, 0, true, "nnnn"},
     {"sequence of another engine", LS_TRAIT_SEQUENCE, 0, true, "nnnn"},
@@ -68,10 +71,24 @@ static void a_foreign_key_alone_is_repeatable(void **state)
     }
 }
 
+static void an_update_beside_a_fulltext_index_is_repeatable(void **state)
+{
+    struct ls_table_traits t = {.has = PLAIN | LS_TRAIT_FULLTEXT, .links = {.known = true}};
+    struct ls_table_write write = {.updates = true, .keeps_searched = true};
+
+    assert_true(ls_write_is_repeatable(&t, &write));
+    t.links.reached = t.has;
+    assert_true(ls_write_is_repeatable(&t, &write));
+    write.changes_referenced = true;
+    assert_false(ls_write_is_repeatable(&t, &write));
+}
+
 int main(void)
 {
-    const struct CMUnitTest tests[] = {cmocka_unit_test(only_listed_writes_are_repeatable),
-                                       cmocka_unit_test(a_foreign_key_alone_is_repeatable)};
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(only_listed_writes_are_repeatable),
+        cmocka_unit_test(a_foreign_key_alone_is_repeatable),
+        cmocka_unit_test(an_update_beside_a_fulltext_index_is_repeatable)};
 
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

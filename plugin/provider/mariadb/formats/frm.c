@@ -453,17 +453,21 @@ static bool read_head(const void *bytes, size_t size, struct columns *columns,
     return !indexes->failed && *index_count <= LS_INDEXES_MAX;
 }
 
-static void note_columns(const struct ls_index *index, struct ls_frm *out)
+/* traits: those that follow from this index. */
+static void note_columns(const struct ls_index *index, uint32_t traits, struct ls_frm *out)
 {
     const bool is_virtual =
         (ls_traits_of_index(index) & (LS_TRAIT_HASH_KEY | LS_TRAIT_VIRTUAL_INDEX)) != 0;
 
+    out->traits |= traits;
     out->has_unique = out->has_unique || index->unique;
     out->virtual_indexes += is_virtual;
     out->traits |= ls_weighted_columns_add(&out->texts, index) ? 0 : LS_TRAIT_INEXACT_KEY;
     for (size_t i = 0; !index->hashed && i < index->part_count; i++) {
         const struct ls_index_part *part = &index->parts[i];
         out->indexed |= part->is_virtual ? 0 : ls_set_of_number(part->column - 1U);
+        out->searched |=
+            (traits & LS_TRAIT_FULLTEXT) != 0 ? ls_set_of_number(part->column - 1U) : 0;
     }
 }
 
@@ -564,10 +568,12 @@ bool ls_frm_parse(const void *bytes, size_t size, unsigned index_number, struct 
     out->traits |= traits_of_formulas(&columns);
     for (unsigned i = 0; i < out->index_count; i++) {
         struct ls_index *index = i == index_number ? &out->index : &other;
-        if (!read_index(&r, &columns, index, &out->traits)) {
+        uint32_t traits = 0;
+
+        if (!read_index(&r, &columns, index, &traits)) {
             return false;
         }
-        note_columns(index, out);
+        note_columns(index, traits, out);
         note_id(&columns, index, i == index_number, &out->id);
         out->traits |= i == 0 && ls_index_serves_as_primary(index) ? LS_TRAIT_PRIMARY_KEY : 0;
     }

@@ -32,6 +32,7 @@ struct ls_frm {
     unsigned index_count;
     unsigned virtual_indexes; /* those on a virtual column, or USING HASH */
     uint64_t indexed;         /* the set of stored columns that an index has (links.h) */
+    uint64_t searched;        /* those that a full-text index has */
     struct ls_index index;
     struct ls_id_column id;
     struct ls_weighted_columns texts;

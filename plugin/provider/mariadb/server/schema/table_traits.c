@@ -13,7 +13,7 @@
 #define SETS 4096
 #define WAYS 4
 #define TEXT_WORDS (sizeof(struct ls_weighted_columns) / sizeof(uint64_t))
-#define WORDS (4 + TEXT_WORDS)
+#define WORDS (5 + TEXT_WORDS)
 #define SPREAD UINT64_C(0x9e3779b97f4a7c15) /* so that changes of two words do not cancel out */
 
 static struct slot {
@@ -25,7 +25,7 @@ static _Atomic uint64_t statements;
 
 struct answer {
     struct ls_key_shape shape;
-    uint64_t name;
+    uint64_t name, searched;
     uint32_t has;
     uint8_t index_count; /* of the table */
     struct ls_id_column id;
@@ -48,6 +48,7 @@ static void pack(const struct answer *a, uint64_t words[WORDS])
     words[2] = a->name;
     words[3] = a->has | (uint64_t)a->index_count << 32 | (uint64_t)a->id.type << 40 |
                (uint64_t)a->id.offset << 48;
+    words[4] = a->searched;
     memcpy(&words[WORDS - TEXT_WORDS], &a->texts, sizeof(a->texts));
 }
 
@@ -67,6 +68,7 @@ static struct answer unpack(const uint64_t words[WORDS])
                                      .hashed = (w >> 58 & 1) != 0,
                                      .opaque = words[1]},
                            .name = words[2],
+                           .searched = words[4],
                            .has = (uint32_t)words[3],
                            .index_count = (uint8_t)(words[3] >> 32),
                            .id = {.type = (uint8_t)(words[3] >> 40),
@@ -146,6 +148,7 @@ static bool read_file(struct ls_piece schema, struct ls_piece table, uint8_t ind
     *out = (struct answer){.shape.absent = true,
                            .name = ls_foreign_keys_name(path),
                            .has = frm.traits,
+                           .searched = frm.searched,
                            .index_count = (uint8_t)frm.index_count,
                            .id = frm.id,
                            .texts = frm.texts};
@@ -197,8 +200,8 @@ bool ls_table_traits_get_index(struct ls_piece schema, struct ls_piece table, ui
         *traits = (struct ls_table_traits){.has = LS_TRAIT_UNKNOWN};
         return false;
     }
-    *traits =
-        (struct ls_table_traits){.name = answer.name, .has = answer.has, .texts = answer.texts};
+    *traits = (struct ls_table_traits){
+        .name = answer.name, .has = answer.has, .searched = answer.searched, .texts = answer.texts};
     *shape = answer.shape;
     return true;
 }
