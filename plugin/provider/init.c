@@ -48,6 +48,7 @@
 #include "plugin/provider/stats/excerpts.h"
 #include "plugin/provider/stats/export.h"
 #include "plugin/provider/stats/jobs.h"
+#include "plugin/provider/stats/recent_log.h"
 #include "plugin/provider/stats/rotation.h"
 #include "plugin/provider/stats/socket.h"
 #include "plugin/provider/transfer/context.h"
@@ -73,6 +74,8 @@ static _Atomic(wsrep_log_cb_t) server_logger;
 static void log_to_server(enum ls_logger_level level, const char *text)
 {
     wsrep_log_cb_t logger = atomic_load(&server_logger);
+
+    ls_recent_log_keep(level, text);
     if (logger != NULL) {
         logger((wsrep_log_level_t)level, text);
     }

@@ -73,6 +73,12 @@ for command in status doctor conflicts verify 'scrub --once'; do
     on 1 lockstepctl $command >"$LS_WORK/${command%% *}.out" 2>&1 </dev/null
 done
 expect "root sees the names, and has reached the other node" grep -q "$TABLE" "$LS_WORK/conflicts.out" "$LS_WORK/verify.out"
+must runs 0 1 diagnose --report /root/report.tar.gz
+# The admin login's password, the page's token, the key of the tables, and any private key.
+own=$(on 1 sh -c "grep -ohE '[[:alnum:]_-]{24,}' /var/lib/mysql/mysql/lockstep_admin_login.frm /etc/mysql/keys.txt /etc/mysql/lockstep-health.token" |
+    grep -v '^[a-z_-]*$' | paste -sd'|')
+expect_silent "a bug report has no secret" found "$SECRETS|$own|PRIVATE KEY" on 1 tar -xzOf /root/report.tar.gz
+expect "  but the other node's log" eval "on 1 tar -xzOf /root/report.tar.gz --wildcards '*-db2/lockstep.log' | grep -c 'SST received' >/dev/null"
 must on 1 install -d -o mysql /var/tmp/archive /var/tmp/bucket
 expect "a backup without a key is refused" eval "! on 1 lockstepctl backup file:///var/tmp/bucket >/dev/null 2>&1 </dev/null"
 must runs 0 1 backup /var/tmp/archive

@@ -36,6 +36,10 @@ static void test_log_keeps_own_words(void **state)
              "/usr/sbin/mariadbd(handle_fatal_signal+0x409)[0x55d0c0de]\n";
 
     assert_filtered(lines, lines);
+    assert_filtered(NOTE "Cannot apply seqno 1 on 0.0 (db1): db1:7",
+                    NOTE "Cannot apply seqno 1 on 0.0 (db1): db1:7\n");
+    assert_filtered(NOTE "rolled back by ced",
+                    NOTE "rolled back by ced\n"); /* the end of a string */
     assert_filtered(NOTE "WSREP: Server status change a -> b",
                     NOTE "WSREP: Server status change ?\n");
 }
@@ -43,6 +47,8 @@ static void test_log_keeps_own_words(void **state)
 static void test_log_loses_values(void **state)
 {
     assert_filtered(NOTE "Cannot apply seqno 1 on 4711: pending",
+                    NOTE "Cannot apply seqno 1 on ?: ?\n");
+    assert_filtered(NOTE "Cannot apply seqno 1 on 4711 (x): x:4711",
                     NOTE "Cannot apply seqno 1 on ?: ?\n");
     assert_filtered(NOTE "Duplicate entry 'Synced' in Synced",
                     NOTE "Duplicate entry '?' in Synced\n");

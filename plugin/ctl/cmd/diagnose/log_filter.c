@@ -12,7 +12,9 @@
 #define TEXT '\1'
 #define DECIMAL '\2'
 #define HEX '\3'
-#define WORDS_MIN 12 /* bytes of a format's own; fewer could match a row by chance */
+/* The bytes of a format's own. Fewer could match a row by chance, above all behind a TEXT. */
+#define WORDS_MIN 8
+#define LOOSE_WORDS_MIN 16
 #define FILLS_MAX 24
 #define DEPTH_MAX 3
 #define STEPS_MAX 200 /* of the search for one format's fills */
@@ -32,6 +34,7 @@ struct ls_log_filter {
     struct format *formats; /* the most words first */
     size_t count, capacity;
     json_t *names;
+    struct ls_ctl_buf strings; /* the provider's, each with its NUL */
     regex_t head, frame;
 };
 
@@ -55,6 +58,7 @@ void ls_log_filter_free(struct ls_log_filter **filter)
     }
     free(f->formats);
     json_decref(f->names);
+    ls_ctl_buf_free(&f->strings);
     regfree(&f->head);
     regfree(&f->frame);
     free(f);
@@ -62,12 +66,9 @@ void ls_log_filter_free(struct ls_log_filter **filter)
 
 /* ---- learning ---- */
 
-/* A number alone may be a key. */
 void ls_log_filter_add_name(struct ls_log_filter *f, const char *name)
 {
-    if (name[strspn(name, "0123456789")] != '\0') {
-        (void)json_object_set_new(f->names, name, json_true());
-    }
+    (void)json_object_set_new(f->names, name, json_true());
 }
 
 static char kind_of(char conversion)
@@ -97,7 +98,8 @@ static void add_format(struct ls_log_filter *f, const char *text, bool is_own)
             pattern[len++] = kind_of(*text);
         }
     }
-    if (words >= WORDS_MIN && strchr(pattern, ' ') != NULL && (is_own || pattern[0] != TEXT)) {
+    if (words >= WORDS_MIN && strchr(pattern, ' ') != NULL &&
+        (pattern[0] != TEXT || (is_own && words >= LOOSE_WORDS_MIN))) {
         if (f->count == f->capacity) {
             f->capacity = 2 * f->capacity + 1024;
             f->formats = ls_resize_array(f->formats, f->capacity, sizeof(*f->formats));
@@ -128,7 +130,7 @@ void ls_log_filter_learn(struct ls_log_filter *f, const char *bytes, size_t size
             add_format(f, text, is_own);
         }
         if (len >= 2 && bytes[i] == '\0' && is_own) {
-            ls_log_filter_add_name(f, text);
+            ls_ctl_buf_bytes(&f->strings, text, len + 1);
         }
         len = 0;
     }
@@ -139,18 +141,49 @@ void ls_log_filter_learn(struct ls_log_filter *f, const char *bytes, size_t size
 
 /* ---- matching ---- */
 
+static bool is_name(const struct ls_log_filter *f, const char *text, size_t len)
+{
+    LS_AUTO char *name = ls_ctl_format("%.*s", (int)len, text);
+
+    return len > 0 && json_object_get(f->names, name) != NULL;
+}
+
+/* Whether it is a name, "INDEX (NAME)", "NAME:SEQNO", or a string of the provider. The linker
+ * stores a string as the end of another where it can. A number alone may be a key. */
+static bool is_known(const struct ls_log_filter *f, const char *text)
+{
+    const size_t len = strlen(text), index = strspn(text, "0123456789.-");
+    const char *colon = strrchr(text, ':');
+
+    if (index == len) {
+        return len == 0;
+    }
+    if (strncmp(text + index, " (", 2) == 0 && text[len - 1] == ')' &&
+        is_name(f, text + index + 2, len - index - 3)) {
+        return true;
+    }
+    if (colon != NULL && colon[1 + strspn(colon + 1, "0123456789-")] == '\0' &&
+        is_name(f, text, (size_t)(colon - text))) {
+        return true;
+    }
+    return is_name(f, text, len) ||
+           memmem(ls_ctl_buf_text(&f->strings), f->strings.size, text, len + 1) != NULL;
+}
+
 struct match {
     const char *ends[FILLS_MAX]; /* of each fill */
     int steps;
 };
 
-static size_t number_size(char kind, const char *text)
+static size_t number_size(const char *pattern, const char *text)
 {
+    const char kind = pattern[0];
     const size_t blanks = strspn(text, " ");
     const size_t digits =
         strspn(text + blanks, kind == HEX ? "0123456789abcdefABCDEFx" : "0123456789-");
     const char *rest = text + blanks + digits;
-    const size_t fraction = kind == DECIMAL && rest[0] == '.' ? strspn(rest + 1, "0123456789") : 0;
+    const size_t fraction =
+        kind == DECIMAL && pattern[1] != '.' && rest[0] == '.' ? strspn(rest + 1, "0123456789") : 0;
 
     return digits > 0 ? blanks + digits + fraction + (fraction > 0) : 0;
 }
@@ -169,7 +202,7 @@ static bool matches(const char *pattern, const char *text, size_t fill, struct m
         return true;
     }
     if (*pattern != TEXT) {
-        m->ends[fill] = text + number_size(*pattern, text);
+        m->ends[fill] = text + number_size(pattern, text);
         return m->ends[fill] > text && matches(pattern + 1, m->ends[fill], fill + 1, m);
     }
     for (const char *end = text; (end = strchr(end, pattern[1])) != NULL && m->steps++ < STEPS_MAX;
@@ -191,7 +224,7 @@ static void add_filtered(const struct ls_log_filter *f, const char *text, int de
     const struct format *found = NULL;
     struct match m;
 
-    if (text[0] == '\0' || json_object_get(f->names, text) != NULL) {
+    if (is_known(f, text)) {
         ls_ctl_buf_add(out, "%s", text);
         return;
     }

@@ -16,6 +16,9 @@
 #include <string.h>
 
 #define TOP "lockstep-report/"
+#define TYPED                                                                                      \
+    "SELECT LOWER(VARIABLE_NAME) AS name FROM information_schema.SYSTEM_VARIABLES "                \
+    "WHERE VARIABLE_TYPE REGEXP '^((BIG)?INT( UNSIGNED)?|DOUBLE|BOOLEAN|ENUM|SET|FLAGSET)$'"
 
 /* The settings that are text, and hold no secret. Each list has a blank at both ends. */
 static const char safe_variables[] =
@@ -44,20 +47,27 @@ static bool is_among(const char *word, const char *list)
 
 /* ---- a node's parts ---- */
 
-/* A number can be a password too, so it is the type that counts. */
-static json_t *settings_of(struct ls_ctl_node *n)
+/* Returns the names of the variables that are no text, as keys. A number can be a password too, so
+ * it is the type that counts. A server with a full tmpdir cannot tell, so the next is asked. */
+static json_t *read_typed(const struct ls_ctl_cluster *c)
 {
-    json_auto_t *typed = ls_ctl_rows(
-        n,
-        "SELECT LOWER(VARIABLE_NAME) AS name FROM information_schema.SYSTEM_VARIABLES "
-        "WHERE VARIABLE_TYPE REGEXP '^((BIG)?INT( UNSIGNED)?|DOUBLE|BOOLEAN|ENUM|SET|FLAGSET)$'");
-    json_auto_t *is_typed = json_object();
+    json_t *is_typed = json_object();
+
+    for (size_t i = 0; i < c->count && json_object_size(is_typed) == 0; i++) {
+        json_auto_t *rows = c->nodes[i]->mysql != NULL ? ls_ctl_rows(c->nodes[i], TYPED) : NULL;
+
+        LS_EACH_JSON (row, rows) {
+            json_object_set_new(is_typed, ls_ctl_json_get(row, "name"), json_true());
+        }
+    }
+    return is_typed;
+}
+
+static json_t *settings_of(const struct ls_ctl_node *n, const json_t *is_typed)
+{
     json_t *settings = json_object(), *value;
     const char *name;
 
-    LS_EACH_JSON (row, typed) {
-        json_object_set_new(is_typed, ls_ctl_json_get(row, "name"), json_true());
-    }
     json_object_foreach(n->variables, name, value)
     {
         const bool is_safe = json_string_length(value) == 0 || is_among(name, safe_variables) ||
@@ -129,7 +139,6 @@ static void read_parts(struct ls_ctl_node *n, size_t index, void *all)
     json_t *parts = json_array_get(all, index);
 
     json_object_set_new(parts, "status.json", status_of(n));
-    json_object_set_new(parts, "settings.json", settings_of(n));
     (void)json_object_set_new(parts, "conflicts.json", conflicts_of(n));
     (void)json_object_set_new(parts, "events.json", ls_diagnose_read_list(n, "", "event"));
 }
@@ -204,7 +213,7 @@ enum ls_rc ls_report_write(const char *path, struct ls_ctl_cluster *c, const jso
                            const json_t *diagnosis, struct ls_error *err)
 {
     LS_AUTO_BY(ls_log_filter_free) struct ls_log_filter *filter = ls_report_logs_filter(c);
-    json_auto_t *summary = summary_of(diagnosis), *all = json_array();
+    json_auto_t *summary = summary_of(diagnosis), *all = json_array(), *is_typed = read_typed(c);
     LS_AUTO_BUF struct ls_ctl_buf tar = {0};
 
     LS_EACH_NODE (n, c) {
@@ -222,6 +231,11 @@ enum ls_rc ls_report_write(const char *path, struct ls_ctl_cluster *c, const jso
         json_object_foreach(json_array_get(all, n_index), name, part)
         {
             add_json(&tar, folder, name, part);
+        }
+        if (n->variables != NULL) {
+            json_auto_t *settings = settings_of(n, is_typed);
+
+            add_json(&tar, folder, "settings.json", settings);
         }
         add_logs(&tar, folder, filter, n, json_array_get(answers, n_index));
     }
