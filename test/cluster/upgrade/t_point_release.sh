@@ -15,7 +15,8 @@ status_of() { query "$1" "SHOW STATUS LIKE '$2'" | cut -f 2; }
 runs_release() { [ "$(query "$1" "SELECT SUBSTRING_INDEX(VERSION(), '-', 1)")" = "$(release_of "$2")" ]; }
 
 must hosts_make 3
-for i in 1 2 3; do must on $i mount --bind /srv/mariadbd /usr/sbin/mariadbd; done
+# The compression providers are tied to their release.
+for i in 1 2 3; do must on $i sh -c "mount --bind /srv/mariadbd /usr/sbin/mariadbd && rm -f /etc/mysql/mariadb.conf.d/provider_*.cnf"; done
 must server_up 1
 must runs 0 1 init production
 for i in 2 3; do must runs 0 $i join --yes "$(invitation 1)"; done
