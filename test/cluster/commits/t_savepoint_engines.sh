@@ -2,6 +2,7 @@
 # The test needs the package mariadb-plugin-rocksdb, or the path of ha_rocksdb.so in ROCKSDB_PLUGIN.
 # shellcheck shell=bash source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
+[ "${PATCHES:-}" != no ] || test_skip "a node without patches has log_bin, and so no tc.log"
 . "$(dirname "$0")/binlog.sh"
 profile_without binlog "it takes the place of tc.log"
 other_engines keep

@@ -2,6 +2,7 @@
 # One client commits, so no two commits share a sync.
 # shellcheck shell=bash source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
+[ "${PATCHES:-}" != no ] || test_skip "a node without patches always keeps InnoDB's sync"
 # shellcheck source=test/cluster/early.sh
 . "$(dirname "$0")/early.sh"
 profile_without binlog "the test adds it"
@@ -52,11 +53,11 @@ costs() {
 }
 costs_thrice() { costs "$@" || costs "$@" || costs "$@" || ! say "    it costs $found"; }
 
-# check ROW FLUSH TRANSACTION...: ROW is the start of the manual's row. $more is what the binary log adds.
-check() {
+# follows ROW FLUSH TRANSACTION...: ROW is the start of the manual's row. $more is what the binary log adds.
+follows() {
     local row=$1 flush=$2 transaction wanted
     shift 2
-    wanted=$(manual_rows | grep -F "| $row" | tee -a "$LS_WORK/checked" | cut -d '|' -f 4)
+    wanted=$(manual_rows | awk -v row="| $row" 'index($0, row) == 1' | tee -a "$LS_WORK/checked" | cut -d '|' -f 4)
     must test "$wanted" -ge 0
     must sql 1 "SET GLOBAL innodb_flush_log_at_trx_commit = $flush"
     for transaction; do
@@ -76,30 +77,30 @@ more=0
 for binlog in --skip-log-bin --log-bin=bin; do
     must restart "" $binlog
     for flush in 0 1; do
-        check "Any other commit" $flush "${plain[@]}"
-        check "A write that is" $flush "$always_synced" "UPDATE doc SET w = UUID() WHERE id = 1" "BEGIN; SAVEPOINT s; $always_synced; COMMIT"
+        follows "Any other commit" $flush "${plain[@]}"
+        follows "A write that is" $flush "$always_synced" "UPDATE doc SET w = UUID() WHERE id = 1" "BEGIN; SAVEPOINT s; $always_synced; COMMIT"
     done
-    check "Any other commit" 2 "$insert" "$saved"
-    more=$([ $binlog = --skip-log-bin ] && echo 0 || echo 1) check "A write that is" 3 "$insert" "$saved"
+    follows "Any other commit" 2 "$insert" "$saved"
+    more=$([ $binlog = --skip-log-bin ] && echo 0 || echo 1) follows "A write that is" 3 "$insert" "$saved"
 
     must restart cluster.managed=no $binlog
-    check '`cluster.managed=no`' 0 "$insert" "$saved"
-    check "A write that is" 1 "$insert" "$saved"
+    follows '`cluster.managed=no`' 0 "$insert" "$saved"
+    follows "A write that is" 1 "$insert" "$saved"
     must sql 1 "SET GLOBAL wsrep_provider_options = 'log.sync=none'"
     setting+=" log.sync=none"
-    check '`log.sync=none`, flush 0' 0 "$insert" "$saved"
-    check 'Any other with `log.sync=none`' 1 "$insert" "$saved"
+    follows '`log.sync=none`, flush 0' 0 "$insert" "$saved"
+    follows 'Any other with `log.sync=none`' 1 "$insert" "$saved"
 done
 
 must restart "" --log-bin=bin --sync-binlog=1
 more=1
-check "Any other commit" 1 "$insert" "$saved"
+follows "Any other commit" 1 "$insert" "$saved"
 
 must restart ""
 for i in 2 3; do must node_start "$i"; done
 more=0 setting=" beside a late node"
 hold 3
-for flush in 0 1; do check "A [node is late]" "$flush" "$insert" "$saved"; done
+for flush in 0 1; do follows "A [node is late]" "$flush" "$insert" "$saved"; done
 let_go
 trace_end
 expect_same "each row of the manual's table was checked" "$(manual_rows | sort)" "$(sort -u "$LS_WORK/checked")"

@@ -2,6 +2,7 @@
 # and bring back no row that it has rolled back, also beside conflicts.
 # shellcheck shell=bash source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
+[ "${PATCHES:-}" != no ] || test_skip "a node without patches has log_bin, and so no tc.log"
 . "$(dirname "$0")/binlog.sh"
 profile_without binlog "it takes the place of tc.log"
 test_begin

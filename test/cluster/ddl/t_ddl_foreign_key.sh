@@ -2,6 +2,7 @@
 # Any other runs on its origin first, so that a refusal changes no node.
 # shellcheck shell=bash source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
+[ "${PATCHES:-}" != no ] || test_skip "a node without patches holds all DDL"
 test_begin
 must cluster_start 2
 must sql 1 "CREATE DATABASE d; CREATE DATABASE other; CREATE TABLE other.parent (id INT PRIMARY KEY); USE d;
