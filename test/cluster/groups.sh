@@ -6,7 +6,7 @@
 # needs_groups: before test_begin.
 needs_groups() {
     profile_without binlog "a server with log_bin forms no groups"
-    [ -z "${UNPATCHED_NODES:-}" ] && [ "${PATCHES:-}" != no ] || test_skip "a server without patches forms no groups"
+    [[ -z ${UNPATCHED_NODES:-} && ${PATCHES:-} != no ]] || test_skip "a server without patches forms no groups"
 }
 
 # groups_cluster: three nodes whose backlog triggers no flow control.
@@ -38,5 +38,5 @@ gtid_of() { sql "$1" "SELECT 1 FROM t.gate LIMIT 0; SELECT WSREP_LAST_SEEN_GTID(
 gtids_equal() {
     local i wanted
     wanted=$(gtid_of 1) || return 1
-    for i in "$@"; do values_are = "$wanted" "$(gtid_of "$i")" || return 1; done
+    for i in "$@"; do values_are '=' "$wanted" "$(gtid_of "$i")" || return 1; done
 }

@@ -1,5 +1,5 @@
-"""`run --beats` and `--groups`: clients that make the cluster commit in batches (rule 69) and apply in groups (rule 73),
-and the proof that it did."""
+"""`run --beats` and `--groups`: clients that make the cluster commit in batches (rule 69) and apply in groups
+(rule 73), and the proof that it did."""
 
 import time
 

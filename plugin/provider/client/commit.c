@@ -661,6 +661,10 @@ static enum ls_failure_step settle_rows(struct ls_provider *p, const struct ls_r
     const struct ls_failure f = {
         .seqno = r->seqno, .report = error, .origin = r->writer, .incarnation = r->incarnation};
 
+    if (r->group.members > 0) { /* a vote would be about its last member alone */
+        ls_fatal_diverge(p, "a group of write-sets has failed after its position was stored");
+        return LS_STEP_LEAVE;
+    }
     if (r->after_crash && !ls_reapply_failed(p, r->seqno, true)) {
         return LS_STEP_LEAVE;
     }

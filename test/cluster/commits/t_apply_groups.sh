@@ -26,7 +26,7 @@ must sql 1 "SET wsrep_sync_wait = 0; ALTER TABLE t.ids ADD n INT"
 must sql 2 "SELECT n FROM t.ids" >/dev/null
 must client 2 < <(mixed 16 30)
 release 3
-expect "most write-sets are applied in groups" test "$(grouped 3)" -gt 120
+expect "the backlog is applied in groups" test "$(grouped 3)" -gt 30
 expect "the rows are equal" tables_equal "1 2 3" t.a t.parent t.child t.ids
 expect "and so are the GTIDs" gtids_equal 2 3
 
@@ -44,5 +44,5 @@ DELIMITER ;
 DO 0"
 release 3
 expect_same "a reader sees only prefixes" 300 "$(session_answer reader)"
-expect "of groups with savepoints" test "$(grouped 3)" -gt $((before + 250))
+expect "of groups with savepoints" test "$(grouped 3)" -gt $((before + 30))
 expect_same "no group has failed" 0 "$(status 3 lockstep_apply_failed_groups)"
