@@ -1,4 +1,4 @@
-"""Fills both ports of the HAProxy on this machine, and prints how many sessions each took and how many are lost 8 s later."""
+"""Fills both ports of this machine's HAProxy. Prints how many sessions each took, and how many are lost 8 s later."""
 import os
 import time
 

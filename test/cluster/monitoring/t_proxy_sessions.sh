@@ -41,7 +41,7 @@ wait $other_proxy
 say "  the PROXY protocol"
 expect "is refused while the nodes would not accept it" ctl_exits 4 1 haproxy --proxy-protocol
 expect "with advice" ctl_said "lockstepctl set proxy_protocol_networks="
-must set_everywhere "proxy_protocol_networks = '$PROXY'"
+expect "which works" ctl_exits 0 1 set "proxy_protocol_networks=$PROXY,192.0.2.7"
 expect "then a file without it gets a warning" eval "ctl_exits 0 1 haproxy && ctl_said 'add --proxy-protocol'"
 must serve --proxy-protocol "db1=${LS_HOST[1]}" "db2=${LS_HOST[2]}"
 must sql 1 "CREATE USER web@'${LS_HOST[3]}' IDENTIFIED BY 'secret'; GRANT ALL ON t.* TO web@'${LS_HOST[3]}'"
@@ -65,6 +65,8 @@ states_of_db3() { [ "$(haproxy_servers 4 | awk -F, '$2 == "db3" { print $1, $3 }
 expect "and checks the node" eval "wait_until 20 states_of_db3 'writer DOWN fallback UP readers UP' || ! cat '$LS_WORK/answers'"
 expect "the open sessions stay" eval "has 1 $pool && has 2 $reader"
 session_close reader
+
+[ "${PATCHES:-}" != no ] || exit 0 # such a node sees no locks, and leaves its sessions to the proxy
 
 say "  a job locks a table through the proxy"
 must proxied_session job 3306
