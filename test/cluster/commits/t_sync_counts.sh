@@ -78,7 +78,8 @@ for binlog in --skip-log-bin --log-bin=bin; do
     must restart "" $binlog
     for flush in 0 1; do
         follows "Any other commit" $flush "${plain[@]}"
-        follows "A write that is" $flush "$always_synced" "UPDATE doc SET w = UUID() WHERE id = 1" "BEGIN; SAVEPOINT s; $always_synced; COMMIT"
+        follows "A write that is" $flush "$always_synced" "BEGIN; SAVEPOINT s; $always_synced; COMMIT"
+        more=$flush follows "A write that is" $flush "UPDATE doc SET w = UUID() WHERE id = 1"
     done
     follows "Any other commit" 2 "$insert" "$saved"
     more=$([ $binlog = --skip-log-bin ] && echo 0 || echo 1) follows "A write that is" 3 "$insert" "$saved"
