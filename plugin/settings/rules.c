@@ -104,7 +104,8 @@ static const char live[] =
     "innodb_status_output* binlog_expire_logs_seconds max_binlog_size max_binlog_total_size "
     "wsrep_log_conflicts "
     /* Provider options. */
-    "log.retention log.disk_share ack.level commit.batching cert.log_conflicts cert.optimistic_pa "
+    "apply.groups log.retention log.disk_share ack.level commit.batching cert.log_conflicts "
+    "cert.optimistic_pa "
     "ddl.build_* fc.* gcs.fc_limit gcs.fc_factor writer.stall_timeout sst.timeout ";
 
 static const char texts[] = "time_zone ";

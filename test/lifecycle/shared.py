@@ -3,7 +3,8 @@ from .base import CLIENT_BOUND, Finding, wait_until
 from .host import Host
 from .world import World
 
-DEFAULTS = {"max_connections": "151", "interactive_timeout": "28800", "max_digest_length": "1024"}  # the last needs a restart
+# The last one needs a restart.
+DEFAULTS = {"max_connections": "151", "interactive_timeout": "28800", "max_digest_length": "1024"}
 
 
 def value_on(host: Host, name: str) -> str:

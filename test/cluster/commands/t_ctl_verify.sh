@@ -47,7 +47,7 @@ must alone 2 "ALTER TABLE k.shape AUTO_INCREMENT=500; SET GLOBAL time_zone='+05:
 
 expect "equal nodes are equal" ctl_exits 0 1 verify --json --chunk-rows 7
 expect "every row was in one chunk, and no commit was paused" \
-    ctl_json 'j["result"] == "equal" and j["rows"] == 390 and j["tables"] == 15 and j["pauses"] == 0 and len(j["nodes"]) == 3'
+    ctl_json 'j["result"] == "equal" and j["rows"] == 390 and j["tables"] == 15 + 5 and j["pauses"] == 0 and len(j["nodes"]) == 3'
 
 # The pause has a generous limit, for a machine that is busy with other tests.
 must busy_tables
