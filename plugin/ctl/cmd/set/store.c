@@ -91,10 +91,14 @@ static enum ls_rc try_variable(struct ls_ctl_node *n, const struct ls_set_pair *
 }
 
 /* Adds what is to be stored to `values`, and what the node had to `before`. */
-static enum ls_rc try_pair(struct ls_ctl_node *n, const struct ls_set_pair *p, json_t *values,
+static enum ls_rc try_pair(struct ls_ctl_node *n, const struct ls_set_pair *given, json_t *values,
                            json_t *before, struct ls_error *err)
 {
-    const char *stored = ls_shared_stored_name(p->name);
+    LS_AUTO char *stored = ls_ctl_format("%s", ls_shared_stored_name(given->name));
+    /* An older series lacks the newer name of a variable. */
+    const struct ls_set_pair *p = json_object_get(n->variables, given->name) != NULL
+                                      ? given
+                                      : &(struct ls_set_pair){stored, given->value};
     LS_AUTO char *had = ls_ctl_shared_value(n, stored);
     const bool is_live = ls_shared_kind_of(stored) == LS_SHARED_LIVE;
 
