@@ -59,11 +59,15 @@ static bool is_replication(const json_t *session)
     return session == NULL || ls_ctl_json_is(session, "User", "system user");
 }
 
+/* Replication gets the last two states when it meets a holder that it cannot abort. */
 static bool waits_for_metadata(const json_t *session)
 {
     const char *state = ls_ctl_json_get(session, "State");
 
-    return strstr(state, " metadata lock") != NULL || strcmp(state, "Waiting for backup lock") == 0;
+    return strstr(state, " metadata lock") != NULL ||
+           strcmp(state, "Waiting for backup lock") == 0 ||
+           strcmp(state, "Waiting to execute in isolation") == 0 ||
+           strcmp(state, "Waiting for TOI DDL") == 0;
 }
 
 static bool is_running(const json_t *session)
