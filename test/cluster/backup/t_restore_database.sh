@@ -53,7 +53,7 @@ CREATE DEFINER = owner@localhost TRIGGER ins_film AFTER INSERT ON film FOR EACH 
 CREATE TRIGGER counts AFTER INSERT ON film FOR EACH ROW PRECEDES ins_film INSERT INTO aux VALUES ();
 CREATE FUNCTION shout(word VARCHAR(9)) RETURNS VARCHAR(20) DETERMINISTIC RETURN CONCAT(UPPER(word), '!');
 INSERT INTO language VALUES (1, 'Français');
-INSERT INTO film (title, year, language) SELECT CONCAT('😀 ', seq), 2006, 1 FROM seq_1_to_20;
+INSERT INTO film (id, title, year, language) SELECT seq, CONCAT('😀 ', seq), 2006, 1 FROM seq_1_to_20;
 INSERT INTO store VALUES (1, NULL, POINT(1, 2));
 INSERT INTO staff VALUES (1, 1);
 UPDATE store SET manager = 1;
@@ -111,7 +111,7 @@ must commits_mistake "DROP DATABASE $odd; DROP DATABASE films"
 say "  what cannot match"
 for wrong in 'flims.*' 'flims.film'; do
     expect "$wrong is refused" restores 4 --table "$wrong"
-    expect "before anything is copied" eval "ctl_said 'there was no .* flims.*no statement' && ! grep -q Copying '$LS_WORK/ctl.err'"
+    expect "before anything is copied" eval "ctl_said 'there was no .*lacks it, and no statement' && ! grep -q Copying '$LS_WORK/ctl.err'"
 done
 for wrong in 'films.f*' '*.*' '*' 'fil*.*'; do expect "$wrong is no pattern" restores 2 --table "$wrong"; done
 expect "a database gets no other name" restores 2 --table 'films.*' --as 'old.*'
@@ -138,8 +138,10 @@ must sql 1 "USE films; CREATE TABLE versions (id INT PRIMARY KEY) WITH SYSTEM VE
     CREATE EVENT missed ON SCHEDULE AT NOW() + INTERVAL 4 SECOND DO INSERT INTO aux VALUES ()"
 must commits_mistake "USE films; DROP EVENT missed; DROP VIEW of_versions, a_top; DROP TABLE versions, payment, rental; DROP FUNCTION tally;
     DELETE FROM aux; CREATE OR REPLACE VIEW cycle_c AS SELECT 2 AS two; CREATE TABLE newer (id INT PRIMARY KEY)"
-expect "one table comes back" restores 0 --table films.rental
-expect "and what else is gone is named" ctl_said "also had the table payment, the table versions, the function tally, the view a_top"
+expect "one table comes back" restores 0 --table films.rental --json
+expect "and what else is gone is named" ctl_json "[o['name'] for o in j['missing']] ==
+    ['films.payment', 'films.versions', 'films.tally', 'films.a_top', 'films.of_versions', 'films.missed']"
+expect "also in a warning" ctl_said "also had .*restores all that is missing"
 expect "the rest comes back in part" restores 1 --table 'films.*' --json
 expect "and each object that is not as it was is named" ctl_json "sorted(o['name'] for o in j['not_restored']) ==
     ['films.aux', 'films.cycle_c', 'films.missed', 'films.of_versions', 'films.versions']
