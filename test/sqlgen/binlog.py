@@ -89,7 +89,8 @@ def parse(text: str) -> list[Transaction]:
 
 def read(node: Node, file: str, position: int) -> list[Transaction]:
     """The order of the GTIDs is left to order_faults()."""
-    return parse(dump(node, file, position, "--base64-output=decode-rows", "--verbose", "--skip-gtid-strict-mode"))
+    return parse(dump(node, file, position, "--base64-output=decode-rows", "--verbose",
+                      "--loose-skip-gtid-strict-mode"))  # MariaDB 10.5 lacks it
 
 
 def replicated(log: list[Transaction]) -> list[Transaction]:
