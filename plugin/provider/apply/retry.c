@@ -21,11 +21,13 @@
 #include "plugin/provider/node/stall.h"
 #include "plugin/provider/node/unrecorded.h"
 #include "plugin/server/constants.h"
+#include "plugin/sql/statement.h"
 
 #include "wsrep/base/logger.h"
 #include "wsrep/os/clock.h"
 
-#include <string.h>
+#include <stdio.h>
+#include <stdlib.h>
 
 #define FIRST_PAUSE_US INT64_C(100000)
 #define DOUBLINGS 5 /* the server logs each failure, and dumps the write-set to a file */
@@ -277,18 +279,35 @@ void ls_retry_await_space(struct ls_provider *p, const struct ls_retry *r)
     ls_server_wait_end();
 }
 
-/* The server's keys do not name a view. */
+/* Gets the database of a statement on a view, which the server's keys do not name; or else "". */
+static void find_view_schema(wsrep_buf_t events, char out[LS_TABLE_NAME_SIZE])
+{
+    struct ls_query_session session;
+    struct ls_query q;
+
+    out[0] = '\0';
+    if (!ls_summary_statement(events.ptr, events.len, &q, &session)) {
+        return;
+    }
+    const struct ls_statement st = ls_statement_of(q.text, q.len);
+    if (st.target == LS_ON_VIEW && st.object.db.size > 0) {
+        (void)ls_lexer_unquote(&st.object.db, out, LS_TABLE_NAME_SIZE);
+    } else if (st.target == LS_ON_VIEW) {
+        snprintf(out, LS_TABLE_NAME_SIZE, "%.*s", (int)q.db_len, q.db);
+    }
+    free(q.inflated);
+}
+
 bool ls_retry_lacks_files(struct ls_provider *p, const struct ls_ddl_run *r, struct ls_error *err)
 {
-    struct ls_subject subject;
+    char schema[LS_TABLE_NAME_SIZE];
 
     if (ls_stored_position_is_hooked() || !ls_server_has_tables()) {
         return false;
     }
-    ls_subject_of(r->events.ptr, r->events.len, &subject);
-    return ls_definitions_can_change(
-               p->server.data_dir, r->note.ptr, r->note.len,
-               strstr(subject.statement, "VIEW") != NULL ? subject.schema : "", err) != LS_OK;
+    find_view_schema(r->events, schema);
+    return ls_definitions_can_change(p->server.data_dir, r->note.ptr, r->note.len, schema, err) !=
+           LS_OK;
 }
 
 void ls_retry_await_files(struct ls_provider *p, const struct ls_ddl_run *r)
