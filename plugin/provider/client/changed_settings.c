@@ -2,6 +2,7 @@
  */
 #include "plugin/provider/client/changed_settings.h"
 
+#include "plugin/provider/mariadb/server/abi/mirror.h"
 #include "plugin/provider/mariadb/server/abi/server.h"
 #include "plugin/provider/mariadb/server/session/client_text.h"
 #include "plugin/provider/mariadb/server/session/variable_list.h"
@@ -16,7 +17,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define NEW_TABLE (UINT32_C(1) << 31) /* stands for the table of a CREATE TABLE ... SELECT */
+#define NEW_TABLE (UINT32_C(1) << 31)  /* stands for the table of a CREATE TABLE ... SELECT */
+#define TIME_LIMIT (UINT32_C(1) << 30) /* stands for max_statement_time */
 
 #define NO_CHANGE                                                                                  \
     "Refused, and no node has changed. A generated column may depend on a setting such as "        \
@@ -83,7 +85,9 @@ static void note_name(void *ctx, const struct ls_lexer *name, enum ls_assignment
 {
     struct reading *r = ctx;
 
-    if ((scope & r->scopes) != 0) {
+    if ((scope & r->scopes) != 0 && ls_lexer_is(name, "max_statement_time")) {
+        r->traits |= TIME_LIMIT;
+    } else if ((scope & r->scopes) != 0) {
         r->traits |= ls_lexer_is(name, "div_precision_increment") ? LS_TRAIT_DIVIDING_COLUMN
                      : may_be_read(name)                          ? LS_TRAIT_SETTING_COLUMN
                      : may_shape_table(name)                      ? NEW_TABLE
@@ -96,7 +100,7 @@ static uint32_t set_in(const char *text, size_t len, bool is_one, unsigned scope
     struct reading r = {.scopes = scopes};
 
     ls_assignments_each(&(struct ls_sql_text){text, len, 0}, is_one, note_name, &r);
-    if ((r.traits & ~NEW_TABLE) != 0) {
+    if ((r.traits & ~(NEW_TABLE | TIME_LIMIT)) != 0) {
         atomic_store(&was_any_set, true);
     }
     return r.traits;
@@ -203,7 +207,8 @@ void ls_changed_settings_begin(const char *text, size_t len)
 {
     const uint32_t for_any = set_in(text, len, false, LS_SET_PROGRAM | LS_SET_STATEMENT);
 
-    if (for_any != 0) {
+    add_to_session(for_any & TIME_LIMIT);
+    if ((for_any & ~TIME_LIMIT) != 0) {
         struct ls_lexer s = ls_lexer_begin(&(struct ls_sql_text){text, len, 0});
         const bool may_lock =
             ls_server_holds_table_locks() || ls_lexer_seek(&s, "LOCK TABLE|LOCK TABLES");
@@ -215,6 +220,16 @@ void ls_changed_settings_begin(const char *text, size_t len)
 bool ls_changed_settings_shape_table(void)
 {
     return ((atomic_load(&of_globals) | of_session() | set_for_statement()) & NEW_TABLE) != 0;
+}
+
+void ls_changed_settings_note_timeout(void)
+{
+    add_to_session(TIME_LIMIT);
+}
+
+bool ls_changed_settings_may_time_out(void)
+{
+    return ls_mirror_had_time_limit() || (of_session() & TIME_LIMIT) != 0;
 }
 
 bool ls_changed_settings_concern_reads(void)
@@ -243,7 +258,7 @@ void ls_changed_settings_end(unsigned long long query_id, const char *text, size
 {
     add_to_session(set_in(text, len, true, LS_SET_SESSION));
     const uint32_t global = has_failed ? 0 : set_in(text, len, true, LS_SET_GLOBAL);
-    if (global != 0) {
+    if ((global & ~TIME_LIMIT) != 0) {
         atomic_fetch_or(&of_globals, confirm_globals(global));
     }
     if (query_id <= opener && opener != 0) { /* a trigger's statements have later ids */

@@ -26,6 +26,11 @@ bool ls_changed_settings_shape_table(void);
 /* Whether the tables that a statement only reads can matter now. */
 bool ls_changed_settings_concern_reads(void);
 
+/* Its statement has timed out. Only that shows the time limit of an account. */
+void ls_changed_settings_note_timeout(void);
+/* Whether it may have a max_statement_time. False on a node with patches. */
+bool ls_changed_settings_may_time_out(void);
+
 /* On any thread, when that connection has ended or was reset. */
 void ls_changed_settings_forget(unsigned long connection_id);
 

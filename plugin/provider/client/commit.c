@@ -14,6 +14,7 @@
 #include "plugin/provider/apply/votes.h"
 #include "plugin/provider/client/answer.h"
 #include "plugin/provider/client/backoff.h"
+#include "plugin/provider/client/changed_settings.h"
 #include "plugin/provider/client/context.h"
 #include "plugin/provider/client/converted_writes.h"
 #include "plugin/provider/client/deadlocks.h"
@@ -65,6 +66,8 @@
 
 #include <stdio.h>
 #include <stdlib.h>
+
+#define EARLIER_COMMITS_US 10000000 /* the server can forget to release one */
 
 #define TEXT_SIZE 512 /* the server cuts an error there */
 #define UNSUPPORTED_LOG_US 60000000
@@ -487,6 +490,17 @@ static bool gives_way(void *arg)
     return is_bf_aborted(trx);
 }
 
+/* Without patches, max_statement_time can end the server's wait for an earlier commit. The server
+ * then aborts, or leaves its group commit without a leader. So such a commit waits here instead. */
+static void await_earlier_commits(struct ls_provider *p, const struct ls_trx *trx)
+{
+    if (ls_changed_settings_may_time_out() &&
+        ls_monitor_position(&p->commit_order) >= trx->seqno - 1) {
+        (void)ls_monitor_wait(&p->apply_order, trx->seqno - 1, ls_clock_us() + EARLIER_COMMITS_US,
+                              NULL, NULL);
+    }
+}
+
 static wsrep_status_t enter_local(struct ls_provider *p, struct ls_trx *trx)
 {
     wsrep_status_t rc = WSREP_OK;
@@ -499,6 +513,7 @@ static wsrep_status_t enter_local(struct ls_provider *p, struct ls_trx *trx)
         ls_monitor_wait(&p->commit_order, trx->seqno - 1, -1, gives_way, trx);
         its_turn = true;
     }
+    await_earlier_commits(p, trx);
     ls_server_wait_end();
     if (!its_turn) {
         return WSREP_BF_ABORT;

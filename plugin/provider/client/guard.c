@@ -404,6 +404,9 @@ static void fails(unsigned code, const char *message)
         return;
     }
     ls_apply_failure_note_audited(code, message);
+    if (code == LS_ER_STATEMENT_TIMEOUT && ls_guarded_session_has_client()) {
+        ls_changed_settings_note_timeout();
+    }
     if (!ls_guarded_session_transaction(&id)) {
         if (ls_guarded_session_follows_replacements() && ls_session_creates_table()) {
             ls_client_replace_fails_early(p);

@@ -64,7 +64,8 @@ sent=$(status 2 wsrep_replicated)
 session_send holder "CREATE TABLE t.copy (PRIMARY KEY (id)) SELECT id FROM t.free"
 must wait_until 30 has_sent "$sent"
 session_close gate
-expect "it loses against an earlier write to its source" eval '[[ $(session_answer holder) = *"ERROR 1213"* ]]'
+has_lost() { [[ $(session_answer holder) = *"ERROR 1213"* ]]; }
+expect "it loses against an earlier write to its source" has_lost
 expect_same "  without a replay" 0 "$(status 2 wsrep_local_replays)"
 expect "  and can be repeated" is_silent session holder "CREATE TABLE t.copy (PRIMARY KEY (id)) SELECT id FROM t.top"
 expect "  on all nodes" both_have copy 2,3

@@ -53,6 +53,7 @@ enum column {
     CACHE_IN_MEMORY,
     LOGS_APPLIED,
     TMPDIR,
+    TIME_LIMIT,
     COLUMNS,
 };
 
@@ -65,7 +66,7 @@ static const char settings[] =
     "@@log_bin_trust_function_creators, @@GLOBAL.wsrep_retry_autocommit, "
     "@@GLOBAL.wsrep_trx_fragment_size > 0, @@GLOBAL.completion_type = 'CHAIN', "
     "LEAST(@@max_binlog_cache_size, @@max_binlog_stmt_cache_size) < 1 << 32, "
-    "@@binlog_cache_size, @@log_slave_updates, @@tmpdir";
+    "@@binlog_cache_size, @@log_slave_updates, @@tmpdir, @@GLOBAL.max_statement_time > 0";
 
 static const char modes[] =
     "SELECT @@wsrep_mode LIKE '%REPLICATE_MYISAM%', @@wsrep_mode LIKE '%REPLICATE_ARIA%', "
@@ -78,7 +79,7 @@ static struct {
     volatile bool has_binlog, engines_up;
     volatile char read_only, donor_rejects_queries, gtid_mode, replicates, only_reads,
         skips_replica_start;
-    volatile bool trusts_functions, streams, chains, limits_caches, logs_applied;
+    volatile bool trusts_functions, streams, chains, limits_caches, logs_applied, had_time_limit;
     volatile int started;
     volatile unsigned gtid_domain, port, flush_at_commit, flush_timeout, retries;
     volatile unsigned long reject_queries, server_id, cache_in_memory;
@@ -296,6 +297,7 @@ static void take_settings(void *ctx, const struct ls_own_row *row)
     copy.streams = number_in(row, STREAMS) != 0;
     copy.chains = number_in(row, CHAINS) != 0;
     copy.limits_caches = number_in(row, LIMITS_CACHES) != 0;
+    copy.had_time_limit = copy.had_time_limit || number_in(row, TIME_LIMIT) != 0;
     copy.cache_in_memory = number_in(row, CACHE_IN_MEMORY);
     copy.logs_applied = number_in(row, LOGS_APPLIED) != 0;
     take_texts(row->values[SST_METHOD], row->values[BINLOG_INDEX]);
@@ -455,6 +457,11 @@ bool ls_mirror_storage_is_open(void)
 bool ls_mirror_chains_commits(void)
 {
     return copy.chains;
+}
+
+bool ls_mirror_had_time_limit(void)
+{
+    return copy.had_time_limit;
 }
 
 bool ls_mirror_limits_caches(void)
