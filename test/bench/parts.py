@@ -98,7 +98,7 @@ PARTS = {
     "machine": Part(as_printed, ["machine --a {peer}"]),
     "sysbench": throughput("sysbench", 2),
     "slow-disk": throughput("slow-disk", 1),
-    "failover": Part(failover, ["failover --provider {peer} --trials 1", "failover --trials 3 --hold 2"]),
+    "failover": Part(failover, ["failover --provider {peer} --trials 1", "failover --trials 3 --hold 3"]),
     "outage": Part(outage, ["outage --a {peer} --cases power --flush 0,1 --trials 1"]),
     "ahead": Part(ahead, ["alter --a {peer} --plain --rows 500000"]),
     "everyday": throughput("everyday", 1),

@@ -31,7 +31,7 @@ expect "  and replaces no file" at_most "/data>" 1
 traces "CREATE TABLE IF NOT EXISTS d.t (i INT)"
 expect "a CREATE TABLE that does nothing sets no mark" at_most grastate 1
 expect "  and syncs no redo log" at_most ib_logfile 3
-traces "LOCK TABLES d.t WRITE; ALTER TABLE d.t DISABLE KEYS; ALTER TABLE d.t ENABLE KEYS; UNLOCK TABLES" 2
+traces "LOCK TABLES d.t WRITE; \/*!40000 ALTER TABLE d.t DISABLE KEYS *\/; ALTER TABLE d.t ENABLE KEYS; UNLOCK TABLES" 2
 expect "the statements around a dump's rows set no mark on another node" at_most grastate 1
 traces "ALTER TABLE d.t DISABLE KEYS, ADD c& INT" 2
 expect "  but one that also changes the table does" test "$(grep -c 'sync.*(.*<.*grastate' "$LS_WORK/syncs")" -ge $COUNT
