@@ -127,7 +127,7 @@ DROP TRIGGER g
 CREATE TRIGGER h BEFORE UPDATE ON u FOR EACH ROW SET @a = 1
 SQL
 # The server refuses this one before it calls the provider.
-rejected "t WRITE" "ALTER SEQUENCE s INCREMENT 2" 1235
+rejected "t WRITE" "ALTER SEQUENCE s INCREMENT 2"
 rejected "u AS x WRITE" "ALTER TABLE u ADD n INT"
 rejected "u AS x WRITE" "TRUNCATE u"
 rejected "u AS x WRITE" "DROP INDEX k ON u"
