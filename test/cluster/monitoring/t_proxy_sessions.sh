@@ -15,7 +15,7 @@ ADMIN=$LS_WORK/haproxy/admin.sock
 # serve ARG...: restarts the proxy with the file that the command prints, but with a fortieth of its limits.
 serve() {
     haproxy_stop
-    ctl 1 haproxy --distribution=none "$@" | sed 's/server node/server db/' |
+    ctl 1 haproxy "$@" | sed 's/server node/server db/' |
         awk -v admin="$ADMIN" '$1 == "maxconn" { $2 = int($2 / 40) } { print } $0 == "global" { print "stats socket", admin, "level admin" }' \
             >"$LS_WORK/haproxy/cfg" && haproxy_run "${LS_SPACE[4]}" && wait_until 20 haproxy_has_checked 4
 }
