@@ -40,8 +40,8 @@ wait $other_proxy
 
 say "  the PROXY protocol"
 expect "is refused while the nodes would not accept it" ctl_exits 4 1 haproxy --proxy-protocol
-expect "with advice" ctl_said "lockstepctl set proxy_protocol_networks="
-expect "which works" ctl_exits 0 1 set "proxy_protocol_networks=$PROXY,192.0.2.7"
+expect "with advice" ctl_said "SET GLOBAL proxy_protocol_networks"
+must set_everywhere "proxy_protocol_networks = '$PROXY'"
 expect "then a file without it gets a warning" eval "ctl_exits 0 1 haproxy && ctl_said 'add --proxy-protocol'"
 must serve --proxy-protocol "db1=${LS_HOST[1]}" "db2=${LS_HOST[2]}"
 must sql 1 "CREATE USER web@'${LS_HOST[3]}' IDENTIFIED BY 'secret'; GRANT ALL ON t.* TO web@'${LS_HOST[3]}'"

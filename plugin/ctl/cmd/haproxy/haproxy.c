@@ -120,11 +120,12 @@ static enum ls_ctl_exit check_networks(const struct ls_ctl_node *n)
     const bool expects = ls_ctl_variable(n, "proxy_protocol_networks")[0] != '\0';
 
     if (proxy_protocol && !expects) {
-        return ls_ctl_fail(LS_CTL_REFUSED,
-                           "%s does not accept the PROXY protocol, and would refuse all clients of "
-                           "the proxy. First run 'lockstepctl set "
-                           "proxy_protocol_networks=ADDRESS,...' with the proxies' addresses",
-                           n->name);
+        return ls_ctl_fail(
+            LS_CTL_REFUSED,
+            "%s does not accept the PROXY protocol, and would refuse all clients of "
+            "the proxy. First give each node the proxies' addresses, with SET GLOBAL "
+            "proxy_protocol_networks and in its option file",
+            n->name);
     }
     if (!proxy_protocol && expects) {
         ls_ctl_warn("%s has proxy_protocol_networks. If this proxy is to tell it the clients' "
