@@ -125,6 +125,27 @@ static enum ls_rc check(const char *name, const char *value, struct ls_error *er
     return rc != LS_OK ? rc : ls_shared_check_memory(name, value, ls_machine_memory(), err);
 }
 
+/* optimizer_switch is stored with all flags of one series. This leaves out those that the server
+ * lacks, for which it would refuse the whole list. Any other value is copied as it is. */
+static void keep_known_flags(const char *value, const char *known, char out[LINE_SIZE])
+{
+    char list[LINE_SIZE], flag[LINE_SIZE];
+    size_t size = 0;
+
+    snprintf(list, sizeof(list), ",%s", known);
+    out[0] = '\0';
+    for (const char *at = value; *at != '\0'; at += *at == ',') {
+        const size_t len = strcspn(at, ","), name = strcspn(at, "=,");
+
+        snprintf(flag, sizeof(flag), ",%.*s=", (int)name, at);
+        if (name == len || strstr(list, flag) != NULL) {
+            size += (size_t)snprintf(out + size, LINE_SIZE - size, "%s%.*s", size > 0 ? "," : "",
+                                     (int)len, at);
+        }
+        at += len;
+    }
+}
+
 /* Returns what `done` is to have for this row. */
 static json_t *take_new(struct round *r, const char *name, const json_t *row, json_int_t attempts)
 {
@@ -134,8 +155,10 @@ static json_t *take_new(struct round *r, const char *name, const json_t *row, js
     bool ok = check(name, value, &err) == LS_OK, is_final = true;
 
     if (ok && ls_shared_kind_of(name) == LS_SHARED_LIVE) {
-        const unsigned error = ls_globals_set(&r->session, name, value, &err);
+        char usable[LINE_SIZE];
 
+        keep_known_flags(value, text_of(own, name), usable);
+        const unsigned error = ls_globals_set(&r->session, name, usable, &err);
         attempts += !ls_local_sql_has_met_lock(error);
         ok = error == 0;
         is_final = ok || attempts >= ATTEMPTS;
