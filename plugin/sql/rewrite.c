@@ -304,14 +304,15 @@ char *ls_sql_rewrite_event(const struct ls_sql_text *text, const struct ls_sql_t
     return ls_edit_finish(&c, sent->at + sent->len, len);
 }
 
-char *ls_sql_rewrite_routine(const struct ls_sql_text *text, const struct ls_sql_text *sent,
-                             size_t *len)
+char *ls_sql_rewrite_spelling(const struct ls_sql_text *text, const struct ls_sql_text *sent,
+                              size_t *len)
 {
     const struct ls_statement st = ls_statement_parse(text), own = ls_statement_parse(sent);
     struct ls_edit c = {.upto = sent->at};
 
     if (st.verb != LS_VERB_CREATE || st.at_definer.size == 0 || own.verb != st.verb ||
-        own.target != st.target || (st.target != LS_ON_PROCEDURE && st.target != LS_ON_FUNCTION)) {
+        own.target != st.target ||
+        (st.target != LS_ON_PROCEDURE && st.target != LS_ON_FUNCTION && st.target != LS_ON_VIEW)) {
         return NULL;
     }
     const struct ls_lexer all = ls_lexer_begin(sent);

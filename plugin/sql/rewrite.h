@@ -36,10 +36,10 @@ char *ls_sql_rewrite_view(const struct ls_sql_text *text, const struct ls_sql_te
  * from memory that it has freed. */
 char *ls_sql_rewrite_event(const struct ls_sql_text *text, const struct ls_sql_text *sent,
                            size_t *len);
-/* Corrects CREATE PROCEDURE and CREATE FUNCTION in the same way. The server writes the name and the
+/* Corrects CREATE of a procedure, function or view in the same way. The server writes names and the
  * comment in UTF-8 and with escapes, whatever the session's character set and sql_mode are. */
-char *ls_sql_rewrite_routine(const struct ls_sql_text *text, const struct ls_sql_text *sent,
-                             size_t *len);
+char *ls_sql_rewrite_spelling(const struct ls_sql_text *text, const struct ls_sql_text *sent,
+                              size_t *len);
 /* The same for a DROP TABLE that also names a temporary table. The server leaves out IF EXISTS. */
 char *ls_sql_rewrite_drop(const struct ls_sql_text *text, const struct ls_sql_text *sent,
                           size_t *len);

@@ -90,7 +90,7 @@ static void read_clauses(const uint8_t *data, size_t size)
     (void)ls_engines_selects_variable(&text);
     const struct ls_statement st = ls_statement_parse(&text);
     (void)ls_event_clauses_read(&st, &(struct ls_event_clauses){0});
-    free(ls_sql_rewrite_routine(&text, &text, &len));
+    free(ls_sql_rewrite_spelling(&text, &text, &len));
     (void)ls_sql_changes_own_quoting(&text);
     (void)ls_sql_joins_words(&text);
     (void)ls_sql_gives_options(&text, ls_sql_creates_from_query(&text));

@@ -70,7 +70,7 @@ static bool needs_own_spelling(const struct ls_sql_text *text, const struct ls_s
                        memchr(text->at, '\\', text->len) != NULL);
 }
 
-/* The next four return a new text for free(), or NULL if this one stays. */
+/* The next five return a new text for free(), or NULL if this one stays. */
 
 static char *quote_default_role(const struct ls_sql_text *text, size_t *len)
 {
@@ -79,6 +79,27 @@ static char *quote_default_role(const struct ls_sql_text *text, size_t *len)
 
     free(utf8);
     return converted;
+}
+
+/* The server writes the definer of a new object itself, in UTF-8. */
+static char *convert_definer(const struct ls_sql_text *text, size_t *len)
+{
+    const struct ls_statement st = ls_statement_parse(text);
+
+    if (st.verb != LS_VERB_CREATE || st.at_definer.size == 0 || st.at_target.size == 0) {
+        return NULL;
+    }
+    const size_t utf8_len = (size_t)(st.at_target.at - st.at_definer.at);
+    size_t own_len = utf8_len;
+    char *own = ls_statement_session_from_utf8(st.at_definer.at, &own_len);
+    struct ls_edit edit = {.upto = text->at};
+
+    if (own != NULL && (own_len != utf8_len || memcmp(own, st.at_definer.at, own_len) != 0)) {
+        ls_edit_replace(&edit, st.at_definer.at, utf8_len, "");
+        ls_edit_append(&edit, own, own_len);
+    }
+    free(own);
+    return ls_edit_finish(&edit, text->at + text->len, len);
 }
 
 static char *restore_clauses(const struct ls_sql_text *text, size_t *len)
@@ -90,10 +111,10 @@ static char *restore_clauses(const struct ls_sql_text *text, size_t *len)
     }
     const struct ls_sql_text own = {sent->str, sent->length, text->sql_mode};
     char *copy = ls_sql_rewrite_event(text, &own, len);
-    copy = copy != NULL ? copy : ls_sql_rewrite_view(text, &own, len);
     if (copy == NULL && needs_own_spelling(text, &own)) {
-        copy = ls_sql_rewrite_routine(text, &own, len);
+        copy = ls_sql_rewrite_spelling(text, &own, len);
     }
+    copy = copy != NULL ? copy : ls_sql_rewrite_view(text, &own, len);
     return copy != NULL ? copy : ls_sql_rewrite_drop(text, &own, len);
 }
 
@@ -213,6 +234,7 @@ static void adapt_text(struct events *e, struct ls_sql_text text, bool sends_set
         replace(e, copy, size);
     }
     revise(&d, quote_default_role(&d.text, &d.next_len));
+    revise(&d, convert_definer(&d.text, &d.next_len));
     revise(&d, restore_clauses(&d.text, &d.next_len));
     revise(&d, reword(&d.text, &parsing, sends_settings, &d.next_len));
     revise(&d, add_settings(&d.text, text.sql_mode, &d.next_len));
