@@ -29,7 +29,7 @@ IDLE = re.compile(r"^(wsrep \w+ idle|wsrep applier committed|After apply log eve
 AT_WORK = re.compile(r"dispatch_command|wsrep::transaction::|Wsrep_\w+_service::")
 TRUE_REFUSAL = re.compile(r"sorts no system-versioned table")
 UNPATCHED_REFUSAL = re.compile(r"UNLOCK TABLES first|Use SET SESSION in place of SET STATEMENT|Add LOCK=SHARED|"
-                               r"without patches cannot sort|Create the table first, and fill it with INSERT")
+                               r"without patches cannot sort|Add AUTO_INCREMENT=N|Create the table first, and fill it")
 UNPURGED = "SHOW GLOBAL STATUS LIKE 'Innodb_history_list_length'"
 HANDLER_FRAMES = re.compile(r"my_print_stacktrace|handle_fatal_signal|libc\.so|libstdc")
 

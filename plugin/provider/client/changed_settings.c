@@ -5,6 +5,7 @@
 #include "plugin/provider/mariadb/server/abi/mirror.h"
 #include "plugin/provider/mariadb/server/abi/server.h"
 #include "plugin/provider/mariadb/server/session/client_text.h"
+#include "plugin/provider/mariadb/server/session/description.h"
 #include "plugin/provider/mariadb/server/session/variable_list.h"
 #include "plugin/provider/mariadb/server/sql/local_sql.h"
 #include "plugin/sql/assignments.h"
@@ -19,6 +20,7 @@
 
 #define NEW_TABLE (UINT32_C(1) << 31)  /* stands for the table of a CREATE TABLE ... SELECT */
 #define TIME_LIMIT (UINT32_C(1) << 30) /* stands for max_statement_time */
+#define STALE_GTID (UINT32_C(1) << 29) /* the server has left it the GTID of failed DDL */
 
 #define NO_CHANGE                                                                                  \
     "Refused, and no node has changed. A generated column may depend on a setting such as "        \
@@ -202,11 +204,33 @@ void ls_changed_settings_forget(unsigned long connection_id)
 
 /* ---- the events ---- */
 
+void ls_changed_settings_note_failed_ddl(void)
+{
+    if (ls_server_gtid_mode() && ls_own_session_known() && !ls_description_is_of_replica()) {
+        add_to_session(STALE_GTID);
+    }
+}
+
+/* Does what ls_binlog_drop_gtid() does with patches. A query would clear the statement's error, so
+ * this waits for the next one. Under LOCK TABLES it would reach another session. */
+static void drop_gtid(void)
+{
+    if ((of_session() & STALE_GTID) == 0 || ls_server_holds_table_locks()) {
+        return;
+    }
+    const unsigned long id = ls_server_connection_id();
+    ls_mutex_lock(&lock);
+    (*find(id))->traits &= ~STALE_GTID;
+    ls_mutex_unlock(&lock);
+    (void)ls_own_session_query_here("SET gtid_seq_no = 0, gtid_domain_id = DEFAULT", NULL, NULL);
+}
+
 /* A program hides the text that has called it. Under LOCK TABLES no statement reports a lock. */
 void ls_changed_settings_begin(const char *text, size_t len)
 {
     const uint32_t for_any = set_in(text, len, false, LS_SET_PROGRAM | LS_SET_STATEMENT);
 
+    drop_gtid();
     add_to_session(for_any & TIME_LIMIT);
     if ((for_any & ~TIME_LIMIT) != 0) {
         struct ls_lexer s = ls_lexer_begin(&(struct ls_sql_text){text, len, 0});

@@ -1,6 +1,7 @@
 /* Follows the SET statements on a node without patches, which cannot read a session while that
  * writes. Appliers compute generated columns again, and get the node's global settings for that
  * (row_settings.h). So a write is refused if a column may read a setting that has left that value.
+ * It also follows the time limit and the GTID domain of each session.
  *
  * All functions but the last are about this thread's connection, which must be a client's. */
 #ifndef LS_PROVIDER_CLIENT_CHANGED_SETTINGS_H
@@ -26,6 +27,8 @@ bool ls_changed_settings_shape_table(void);
 /* Whether the tables that a statement only reads can matter now. */
 bool ls_changed_settings_concern_reads(void);
 
+/* Its TOI statement fails, which leaves the session in the cluster's GTID domain. */
+void ls_changed_settings_note_failed_ddl(void);
 /* Its statement has timed out. Only that shows the time limit of an account. */
 void ls_changed_settings_note_timeout(void);
 /* Whether it may have a max_statement_time. False on a node with patches. */

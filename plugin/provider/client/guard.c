@@ -17,6 +17,7 @@
 #include "plugin/provider/mariadb/server/session/client_text.h"
 #include "plugin/provider/mariadb/server/session/guarded_session.h"
 #include "plugin/provider/mariadb/server/session/outsiders.h"
+#include "plugin/provider/mariadb/server/session/public_session.h"
 #include "plugin/provider/mariadb/server/session/session.h"
 #include "plugin/provider/mariadb/server/sql/guard_plugin.h"
 #include "plugin/provider/node/node.h"
@@ -404,6 +405,9 @@ static void fails(unsigned code, const char *message)
         return;
     }
     ls_apply_failure_note_audited(code, message);
+    if (ls_public_session() != NULL) {
+        ls_changed_settings_note_failed_ddl();
+    }
     if (code == LS_ER_STATEMENT_TIMEOUT && ls_guarded_session_has_client()) {
         ls_changed_settings_note_timeout();
     }

@@ -3,6 +3,7 @@
 export LOCKSTEP_SERVER_PATCHES=no
 . "$(dirname "$0")/lib.sh"
 test_begin
+NODE_CNF=$(printf '%s\n' log-slave-updates server-id=1 wsrep-gtid-mode=ON wsrep-gtid-domain-id=7)
 must cluster_start 2
 # Only for a table with a key USING HASH do the appliers of MariaDB 10.11 compute a stored column again.
 must sql 1 "CREATE DATABASE t; USE t; CREATE USER plain$IDENTIFIED; GRANT ALL ON t.* TO plain;
@@ -46,3 +47,7 @@ must node_stop 1
 must node_start 1 --default-regex-flags=DOTALL
 must on 1 "$(add found)"
 expect_same "after a restart all nodes compute with that value" 1/1 "$(both "SELECT g FROM found")"
+
+after_failure() { client 1 --force --batch --skip-column-names t 2>/dev/null <<<"ALTER TABLE twice ADD id INT; $1"; }
+expect_same "failed DDL leaves its session in the node's own GTID domain" "0 0" "$(after_failure "SELECT @@gtid_domain_id, @@gtid_seq_no" | xargs)"
+expect_same "  and with its error" 1060 "$(after_failure "SHOW ERRORS" | cut -f2)"
