@@ -7,17 +7,19 @@ from .trace import NODES, Point, Trace
 MANUAL = Path(__file__).resolve().parents[3] / "docs/reference/single-server.md"
 PERMITTED = {
     # servers.sh removes the causes of the first two, so that all that follows from them can be compared.
-    "Gaps": "`AUTO_INCREMENT` and sequences count in steps of the cluster's size, unless "
-            "`wsrep_auto_increment_control` is off or `cluster.transparent` is on.",
+    "Gaps": "`AUTO_INCREMENT` counts in steps while several nodes insert into a table. Without `cluster.transparent` "
+            "it always does, and so do sequences, unless `wsrep_auto_increment_control` is off.",
     "Row order": "Parallel appliers can store the rows of a table without a primary key in another order. A statement "
                  "that numbers them then sorts the table first, with a warning.",
-    "Other engines": "Rows of other storage engines than InnoDB stay on the node that wrote them.",
+    "Other engines": "Writes outside InnoDB are refused. With `cluster.other_engines=keep` their rows stay on the node "
+                     "that wrote them.",
     "Unsafe statements": "A statement that would leave the nodes different gets error 1180 with the reason, and "
                          "changes nothing.",
     "Random defaults": "A new column with a default from `RAND()` copies the table, so the statement counts its rows "
                        "as affected, and can warn about replicas.",
     "Unsupported statements": "The server gives error 1235 for XA transactions, `CREATE TABLE ... SELECT` with system "
-                              "versioning, and sequences outside InnoDB or with a cache but no `INCREMENT BY 0`.",
+                              "versioning, and sequences outside InnoDB. Without `cluster.transparent`, also for those "
+                              "with a cache but no `INCREMENT BY 0`.",
     "The server's own state": "Variables, counters, statistics, plans, logs and the lists of sessions, plugins and "
                               "system tables describe the node.",
 }
