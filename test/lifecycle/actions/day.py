@@ -1,5 +1,6 @@
 """The work of an ordinary day, on the writer or elsewhere. None of it is a fault, so rules 6, 7 and 9 hold in full."""
 import contextlib
+import os
 import threading
 import time
 from collections.abc import Iterator
@@ -109,10 +110,11 @@ def dump(world: World, _: Host, step: Step) -> None:
 
 @action(needs_health=True, on=PLACES, rows=(100000, 20000), fragment=(0, 0, 5000))
 def purge_job(world: World, _: Host, step: Step) -> None:
-    """One transaction deletes all rows but ten."""
+    """One transaction deletes all rows but ten. A node without patches refuses to stream it."""
+    fragment = 0 if os.environ.get("PATCHES") == "no" else step.fragment
     with large_table(world, "day.events", step.rows):
         run_job(world, entrance(world, step, world.voters()), "SET wsrep_sync_wait = 7",
-                f"SET wsrep_trx_fragment_unit = 'rows', wsrep_trx_fragment_size = {step.fragment}",
+                f"SET wsrep_trx_fragment_unit = 'rows', wsrep_trx_fragment_size = {fragment}",
                 "DELETE FROM day.events WHERE id > 10")
         expect_everywhere(world, "SELECT COUNT(*) FROM day.events", "'10'")
 
