@@ -46,6 +46,11 @@ expect "a named zone is refused" fails "SET time_zone = Berlin; $(add 10)" "1180
 expect "and so are two zones" fails "BEGIN; SET time_zone = '+01:00'; $(add 10) SET time_zone = '+02:00'; $(add 11) COMMIT" "1180 .*time_zone"
 expect_same "  and no node has changed" 3/3 "$(both "SELECT COUNT(*) FROM z")"
 expect "a column that ignores the zone takes any" on 1 "SET time_zone = Berlin; $(add 1 plain)"
+must on 1 "CREATE TABLE soft (id INT PRIMARY KEY, at TIMESTAMP NULL, live INT AS (IF(at IS NULL, 1, NULL)) VIRTUAL, UNIQUE (id, live),
+    gone BOOL AS (id > 0 AND at IS NOT NULL) STORED);
+    CREATE TABLE mixed (id INT PRIMARY KEY, at TIMESTAMP NULL, hour INT AS (IF(at IS NULL, 0, HOUR(at))) STORED)"
+expect "and so does one that only asks whether a timestamp is NULL" on 1 "SET time_zone = Berlin; $(add 1 soft)"
+expect "  unless it reads that too" fails "SET time_zone = Berlin; $(add 1 mixed)" "1180 .*time_zone"
 expect "CREATE TABLE ... SELECT under a named zone is refused" fails "SET time_zone = Berlin; CREATE TABLE named (id INT PRIMARY KEY, at TIMESTAMP NULL, hour INT AS (HOUR(at)) STORED) SELECT id, at FROM plain" "1180 .*time_zone"
 expect_same "  and no node has the table" / "$(engine named)"
 must on 1 "SET time_zone = Berlin; CREATE TABLE dated (id INT PRIMARY KEY, at TIMESTAMP DEFAULT '2024-07-01 12:00') SELECT id FROM plain"

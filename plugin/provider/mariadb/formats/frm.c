@@ -172,11 +172,37 @@ static bool is_timestamp(const struct columns *columns, size_t number)
     return type == LS_MYSQL_TYPE_TIMESTAMP || type == LS_MYSQL_TYPE_TIMESTAMP2;
 }
 
+static bool has_before(const char *start, const char *at, const char *words)
+{
+    const size_t len = strlen(words);
+
+    return (size_t)(at - start) >= len && memcmp(at - len, words, len) == 0;
+}
+
+static bool has_at(const char *at, const char *end, const char *words)
+{
+    const size_t len = strlen(words);
+
+    return (size_t)(end - at) >= len && memcmp(at, words, len) == 0;
+}
+
+/* Whether the name between these backticks is the whole operand of IS [NOT] NULL. */
+static bool is_tested_for_null(const char *start, const char *end, const char *open,
+                               const char *close)
+{
+    const bool may_be_bound = memmem(start, (size_t)(open - start), "between", 7) != NULL;
+
+    return (has_at(close, end, "` is null") || has_at(close, end, "` is not null")) &&
+           (open == start || has_before(start, open, "(") || has_before(start, open, ",") ||
+            has_before(start, open, " when ") || has_before(start, open, " or ") ||
+            (has_before(start, open, " and ") && !may_be_bound));
+}
+
 /* The server writes a formula with its functions in lower case, and each name in backticks. */
 static bool reads_zone(const struct columns *columns, const char *text, size_t len)
 {
     static const char *const functions[] = {"unix_timestamp(", "from_unixtime("};
-    const char *end = text + len, *open, *close;
+    const char *start = text, *end = text + len, *open, *close;
 
     for (size_t i = 0; i < sizeof(functions) / sizeof(functions[0]); i++) {
         if (memmem(text, len, functions[i], strlen(functions[i])) != NULL) {
@@ -192,7 +218,8 @@ static bool reads_zone(const struct columns *columns, const char *text, size_t l
             memcpy(name, open + 1, (size_t)(close - open - 1));
         }
         const size_t number = find_column(columns, name);
-        if (number != 0 && is_timestamp(columns, number - 1)) {
+        if (number != 0 && is_timestamp(columns, number - 1) &&
+            !is_tested_for_null(start, end, open, close)) {
             return true;
         }
     }
