@@ -61,6 +61,9 @@ static const char guarantees[] =
     "slave_run_triggers_for_rbr wsrep_on wsrep_osu_method wsrep_mode wsrep_certif* "
     "wsrep_dirty_reads wsrep_causal_reads wsrep_forced_binlog_format wsrep_gtid_* "
     "wsrep_ignore_apply_errors wsrep_retry_autocommit wsrep_slave_?k_checks wsrep_cluster_name "
+    /* Appliers and open tables would go on computing generated columns with the former value. */
+    "default_week_format default_regex_flags div_precision_increment "
+    /* Provider options. */
     "log.sync pc.ignore_* ddl.unsafe cluster.guarantees cluster.managed cluster.wait_arbitrator "
     "gcs.vote_policy server.patches redo.hook ";
 
@@ -77,12 +80,12 @@ static const char live[] =
     "strict_password_validation "
     /* What SQL does. */
     "sql_mode time_zone tx_isolation collation_server lc_messages lc_time_names "
-    "default_week_format default_regex_flags div_precision_increment group_concat_max_len "
-    "explicit_defaults_for_timestamp max_recursive_iterations max_sp_recursion_depth "
-    "max_error_count max_sort_length note_verbosity sql_notes event_scheduler "
-    "log_bin_trust_function_creators automatic_sp_privileges system_versioning_alter_history "
-    "lock_wait_timeout innodb_lock_wait_timeout innodb_snapshot_isolation innodb_strict_mode "
-    "innodb_default_row_format innodb_online_alter_log_max_size "
+    "group_concat_max_len explicit_defaults_for_timestamp max_recursive_iterations "
+    "max_sp_recursion_depth max_error_count max_sort_length note_verbosity sql_notes "
+    "event_scheduler log_bin_trust_function_creators automatic_sp_privileges "
+    "system_versioning_alter_history lock_wait_timeout innodb_lock_wait_timeout "
+    "innodb_snapshot_isolation innodb_strict_mode innodb_default_row_format "
+    "innodb_online_alter_log_max_size "
     /* Plans, caches and buffers. */
     "optimizer_* analyze_* histogram_* use_stat_tables eq_range_index_dive_limit "
     "expensive_subquery_limit in_predicate_conversion_threshold join_* max_length_for_sort_data "

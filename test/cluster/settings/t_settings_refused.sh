@@ -20,7 +20,8 @@ expect "a mix with an option of one node" refuses 4 "command of its own" pc.weig
 for setting in server_id=5 datadir=/tmp general_log_file=/tmp/x read_only=ON; do
     expect "$setting" refuses 4 "belongs to one machine" "$setting"
 done
-for setting in binlog_format=STATEMENT wsrep_on=OFF innodb_flush_log_at_trx_commit=2 log.sync=none pc.ignore_sb=yes; do
+for setting in binlog_format=STATEMENT wsrep_on=OFF innodb_flush_log_at_trx_commit=2 log.sync=none pc.ignore_sb=yes div_precision_increment=6 \
+    default_regex_flags=DOTALL; do
     expect "$setting" refuses 4 "can break a guarantee" "$setting"
 done
 for setting in wsrep_notify_cmd=/bin/true "init_connect=DO 1" wsrep_sst_method=other; do
