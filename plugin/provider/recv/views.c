@@ -331,6 +331,19 @@ static void announce_joined(struct ls_provider *p)
     }
 }
 
+/* The last seqno whose table a starting server can have already. After a clean stop that is the
+ * file's, which is ahead of the database's if the last commits were its own CREATE TABLE ...
+ * SELECT. */
+static int64_t last_created_table(struct ls_provider *p, const struct ls_join *join)
+{
+    struct ls_grastate saved;
+
+    ls_saved_state_get(p->data.saved, &saved);
+    return p->data.ended_clean && join->from_log && saved.position.seqno < join->joined.seqno
+               ? saved.position.seqno
+               : join->joined.seqno;
+}
+
 void ls_views_connected(struct ls_provider *p, void *recv_ctx, struct ls_item *item)
 {
     const struct ls_join *join = item->join;
@@ -344,6 +357,7 @@ void ls_views_connected(struct ls_provider *p, void *recv_ctx, struct ls_item *i
         ls_monitor_position(&p->apply_order); /* with what the drain has let through */
     bool reconnects = !p->recv->announced && atomic_load(&p->state.storage_up);
     bool foreign = !atomic_load(&p->state.storage_up) && !join->from_log;
+    const int64_t tables_upto = last_created_table(p, join);
     ls_transparent_take(&join->config);
     announce(p, join);
     if (p->recv->no_state) {
@@ -363,9 +377,7 @@ void ls_views_connected(struct ls_provider *p, void *recv_ctx, struct ls_item *i
         p->apply->crash_upto = p->data.ended_clean ? 0 : join->joined.seqno;
         p->apply->started_at = join->joined.seqno;
         ls_snapshots_watch(&p->apply->snapshots, &p->apply_order);
-        atomic_store(&p->apply->tables_upto, p->data.ended_clean && join->from_log
-                                                 ? LS_SEQNO_UNDEFINED
-                                                 : join->joined.seqno);
+        atomic_store(&p->apply->tables_upto, tables_upto);
     }
     p->recv->bootstraps = join->bootstrap;
     if (join->bootstrap) {
