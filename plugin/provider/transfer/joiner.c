@@ -202,6 +202,9 @@ static void *ask_server(struct ls_provider *p, size_t *len)
     void *req = NULL;
 
     *len = 0;
+    if (!ls_recover_storage_is_open()) { /* a running server starts no script */
+        wait_for_port(p);
+    }
     if (p->server.sst_request(p->server.app_ctx, &req, len) != WSREP_CB_SUCCESS) {
         p->data.intact = true;
         ls_fatal_abort(p, "The server could not prepare the SST request");
@@ -701,7 +704,6 @@ bool ls_joiner_fetch(struct ls_provider *p, const struct ls_join *join, int64_t 
     }
     bool before_storage = !ls_recover_storage_is_open();
     if (before_storage) {
-        wait_for_port(p);
         ls_outside_tables_begin(p);
     }
     void *req = ask_server(p, &len);

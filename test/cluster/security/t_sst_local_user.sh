@@ -43,3 +43,10 @@ expect "  the user has got nothing" on 2 test ! -s /tmp/received
 must on 2 sh -c 'kill "$(cat /tmp/pid)"'
 expect "  it joins once that program is stopped" wait "$start"
 expect "  with all rows" eventually has_rows 2 1,2,3
+
+say "  with wsrep_gtid_mode, the script also runs before an IST"
+must server_down 2
+must query 1 "INSERT INTO shop.item VALUES (4)"
+expect "the node returns" server_up 2 --wsrep-gtid-mode=ON --log-bin=bin --log-slave-updates
+expect "  by way of the script" logged 2 "asking a donor for the cluster's GTID domain"
+expect "  with all rows" eventually has_rows 2 1,2,3,4
