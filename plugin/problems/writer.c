@@ -25,7 +25,8 @@ void ls_problems_of_full_server(struct ls_problems *p, const char *node, bool is
     ls_problems_add(p, is_writer ? LS_LEVEL_ERROR : LS_LEVEL_WARNING,
                     LS_PROBLEM_REFUSES_CONNECTIONS, node, "refuses new connections");
     ls_problems_detail(p, "it has reached max_connections, so clients get error 1040. Close "
-                          "idle connections, or raise max_connections on every node");
+                          "idle connections, or raise max_connections: run 'lockstepctl set' on a "
+                          "node that is not full");
 }
 
 void ls_problems_of_connections(struct ls_problems *p, const struct ls_facts *f)

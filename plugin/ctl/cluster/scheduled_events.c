@@ -252,7 +252,8 @@ static void conclude_shared(json_t *findings, struct group *g, const struct ls_c
                             "there",
                             others.text);
     conclude_without_sql(findings, g, writer != NULL && any_is_on, where,
-                         "Set event_scheduler=ON on every voter, in its option file too.");
+                         "Set event_scheduler=ON on every voter, for good, as `lockstepctl set` "
+                         "does.");
 }
 
 json_t *ls_doctor_event_findings(const struct ls_ctl_cluster *c)

@@ -50,8 +50,8 @@ expect "status on another node is not healthy" ctl_exits 1 2 status --json
 expect "and has the error" ctl_json 'any((p["code"], p["level"]) == ("refuses-connections", "error") for p in j["problems"])'
 must session admin "SET GLOBAL max_connections = 100"
 expect "so does status" ctl_exits 1 2 status
-expect "with the cause" ctl_said "node1.*refuses new connections"
-advised connections "reached max_connections" "Raise max_connections"
+expect "with the cause" ctl_said "node1.*refuses new connections.*lockstepctl set"
+advised connections "reached max_connections" "Raise max_connections with \`lockstepctl set\`"
 must sql 1 "$(sql 1 "SELECT CONCAT('KILL ', ID, ';') FROM information_schema.PROCESSLIST WHERE INFO LIKE 'DO SLEEP%'")"
 wait "${sleepers[@]}"
 expect "both reports end" eventually ctl_exits 0 2 status

@@ -259,8 +259,8 @@ static void check_connections(struct ls_doctor *d, const struct ls_ctl_node *n)
         (ls_ctl_status_is(n, "lockstep_proxy_checked", "ON") &&
          ls_doctor_variable_is(n, "skip_name_resolve", "OFF") && limit < MANY_CONNECT_ERRORS)) {
         ls_doctor_report(d, n, blocks ? LS_DOCTOR_WARNING : LS_DOCTOR_NOTE,
-                         "Set max_connect_errors=4294967295, or skip_name_resolve if no account "
-                         "names a host. FLUSH HOSTS ends a block.",
+                         "Set max_connect_errors=4294967295 with `lockstepctl set`, or "
+                         "skip_name_resolve if no account names a host. FLUSH HOSTS ends a block.",
                          "After %.0f connections in a row that do not log in, as of a port check, "
                          "the server blocks their host. Through a proxy, that locks out all "
                          "clients.",
@@ -268,7 +268,8 @@ static void check_connections(struct ls_doctor *d, const struct ls_ctl_node *n)
     }
     if (ls_ctl_status_is(n, "lockstep_refused_full", "ON")) {
         ls_doctor_report(d, n, LS_DOCTOR_WARNING,
-                         "Raise max_connections on every node, or make the pools smaller.",
+                         "Raise max_connections with `lockstepctl set` on a node that is not full, "
+                         "or make the pools smaller.",
                          "The server refuses connections, because it has reached max_connections.");
     }
 }

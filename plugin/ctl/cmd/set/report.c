@@ -23,7 +23,10 @@ static const struct {
 } states[STATES] = {
     [IN_FORCE] = {"in force", NULL, false},
     [PENDING] = {"pending", "A pending setting needs a restart. " LS_CTL_SHARED_RESTART ".", false},
-    [LATER] = {"later", "A node that is away gets the settings when it is back.", false},
+    [LATER] = {"later",
+               "A node that could not be asked takes the settings by itself: at once if it runs, "
+               "or else when it is back.",
+               false},
     [UNKNOWN] = {"unknown", "A node without the plugin lockstep_status cannot report.", false},
     [IGNORED] = {"ignored", "A server with " LS_SHARED_VARIABLE "=no has only its option files.",
                  false},
