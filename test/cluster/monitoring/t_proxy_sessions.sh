@@ -43,7 +43,13 @@ wait $other_proxy
 say "  the PROXY protocol"
 expect "is refused while the nodes would not accept it" ctl_exits 4 1 haproxy --proxy-protocol
 expect "with advice" ctl_said "SET GLOBAL proxy_protocol_networks"
+must sql 1 "SET GLOBAL proxy_protocol_networks = '$PROXY'"
+expect "also while another node lacks the setting" ctl_exits 4 1 haproxy --proxy-protocol
+expect "which it names" ctl_said "node[23] does not accept"
+expect "doctor warns of that" ctl_exits 1 1 doctor --json
+expect "with the effect" ctl_json 'any(f["severity"] == "warning" and "PROXY protocol" in f["problem"] for f in j["findings"])'
 must set_everywhere "proxy_protocol_networks = '$PROXY'"
+expect "that advice works" ctl_exits 0 1 haproxy --proxy-protocol
 expect "then a file without it gets a warning" eval "ctl_exits 0 1 haproxy && ctl_said 'add --proxy-protocol'"
 must serve --proxy-protocol "db1=${LS_HOST[1]}" "db2=${LS_HOST[2]}"
 must sql 1 "CREATE USER web@'${LS_HOST[3]}' IDENTIFIED BY 'secret'; GRANT ALL ON t.* TO web@'${LS_HOST[3]}'"

@@ -51,6 +51,8 @@ static const struct shared {
     {VARIABLE, LS_DOCTOR_WARNING, "time_zone", NULL, FAILOVER_DIFFERS},
     {VARIABLE, LS_DOCTOR_WARNING, "tx_isolation", NULL, FAILOVER_DIFFERS},
     {VARIABLE, LS_DOCTOR_WARNING, "innodb_snapshot_isolation", NULL, FAILOVER_DIFFERS},
+    {VARIABLE, LS_DOCTOR_WARNING, "proxy_protocol_networks", NULL,
+     "A node refuses all clients of a proxy that uses the PROXY protocol and is not in its list"},
     {OPTION, LS_DOCTOR_WARNING, "log.sync", "majority",
      "A commit may be on fewer disks than a quorum when it returns"},
     {OPTION, LS_DOCTOR_WARNING, "cluster.managed", "yes",

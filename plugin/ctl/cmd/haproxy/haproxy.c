@@ -135,6 +135,23 @@ static enum ls_ctl_exit check_networks(const struct ls_ctl_node *n)
     return LS_CTL_OK;
 }
 
+/* A node that has joined since the others got the setting lacks it. */
+static enum ls_ctl_exit check_all_networks(void)
+{
+    LS_AUTO_BY(ls_ctl_cluster_close) struct ls_ctl_cluster c = {0};
+
+    (void)ls_ctl_cluster_open(&c); /* the nodes have the errors */
+    LS_EACH_NODE (n, &c) {
+        if (n->mysql != NULL) {
+            LS_TRY(check_networks(n));
+        } else {
+            ls_ctl_warn("Check that %s has proxy_protocol_networks. It could not be asked: %s",
+                        n->name, n->error);
+        }
+    }
+    return LS_CTL_OK;
+}
+
 static enum ls_ctl_exit read_members(struct servers *all)
 {
     LS_AUTO_NODE struct ls_ctl_node *n = ls_ctl_open_first();
@@ -148,7 +165,7 @@ static enum ls_ctl_exit read_members(struct servers *all)
                            "give each node as NAME=HOST",
                            n->name);
     }
-    LS_TRY(check_networks(n));
+    LS_TRY(proxy_protocol ? check_all_networks() : check_networks(n));
     LS_AUTO_MEMBERS members = ls_ctl_expected(n);
 
     LS_EACH_MEMBER (m, &members) {
@@ -237,7 +254,7 @@ const struct ls_ctl_command ls_ctl_haproxy_command = {
         "and again after `join`, `remove` or `move`.\n\n"
         "With arguments it lists those nodes, and connects to none. Use that if the proxy reaches "
         "the nodes at other addresses than they announce.\n\n"
-        "It needs no privilege. The exit code is 4 without quorum, or if the node does not accept "
+        "It needs no privilege. The exit code is 4 without quorum, or if a node does not accept "
         "the PROXY protocol. The JSON has `configuration`, or the two parts of the `commands`.",
     .options = options,
     .flags = LS_CTL_CONNECTS,
