@@ -1,6 +1,7 @@
 /* See command.h. */
 #include "plugin/sql/command.h"
 
+#include "plugin/sql/charsets.h"
 #include "plugin/sql/statement.h"
 
 #include <string.h>
@@ -147,11 +148,15 @@ static bool mentions_utf8_alias(const struct ls_lexer *from)
 
 bool ls_command_changes_parsing(const struct ls_statement *st)
 {
+    const struct ls_sql_text text = {st->at_verb.at, (size_t)(st->at_verb.end - st->at_verb.at),
+                                     st->at_verb.sql_mode};
+
     for (struct ls_lexer s = st->settings; s.size > 0; ls_lexer_next(&s)) {
         const struct ls_lexer name = ls_lexer_bare(&s);
 
         if (ls_lexer_is(&name, "sql_mode") ||
-            (ls_lexer_is(&name, "old_mode|old") && mentions_utf8_alias(&st->at_verb))) {
+            (ls_lexer_is(&name, "old_mode|old") && mentions_utf8_alias(&st->at_verb)) ||
+            (ls_lexer_is(&name, "character_set_collations") && ls_charsets_may_default(&text))) {
             return true;
         }
     }

@@ -51,3 +51,14 @@ expect_same "after a restart all nodes compute with that value" 1/1 "$(both "SEL
 after_failure() { client 1 --force --batch --skip-column-names t 2>/dev/null <<<"ALTER TABLE twice ADD id INT; $1"; }
 expect_same "failed DDL leaves its session in the node's own GTID domain" "0 0" "$(after_failure "SELECT @@gtid_domain_id, @@gtid_seq_no" | xargs)"
 expect_same "  and with its error" 1060 "$(after_failure "SHOW ERRORS" | cut -f2)"
+
+expect "a view under the sql_mode of SET STATEMENT is refused" \
+    is_refused "SET STATEMENT sql_mode = ORACLE FOR CREATE VIEW joined AS SELECT CONCAT(g, NULL) c FROM twice" "SET SESSION"
+if [ -n "$(on 1 "SHOW VARIABLES LIKE 'character_set_collations'")" ]; then
+    own="SET STATEMENT character_set_collations = 'utf8mb4=utf8mb4_bin' FOR"
+    expect "a collation that SET STATEMENT leaves open is refused" is_refused "$own CREATE TABLE open (c CHAR(3) CHARSET utf8mb4)" "SET SESSION"
+    expect "  also for a database" is_refused "$own CREATE DATABASE open CHARSET utf8mb4" "SET SESSION"
+    must on 1 "SET SESSION character_set_collations = 'utf8mb4=utf8mb4_bin'; CREATE TABLE open (c CHAR(3) CHARSET utf8mb4)"
+    expect_same "  and SET SESSION works" utf8mb4_bin/utf8mb4_bin \
+        "$(both "SELECT collation_name FROM information_schema.columns WHERE table_schema = 't' AND table_name = 'open'")"
+fi

@@ -53,6 +53,18 @@ static bool has_fulltext_index(const wsrep_key_t *keys, size_t count)
     return false;
 }
 
+/* The server writes the text of a view itself, without the client's SET STATEMENT. */
+static bool is_parsed_differently(const struct ls_public_session *s, const struct ls_statement *st)
+{
+    if (st->target == LS_ON_VIEW && st->verb != LS_VERB_DROP && s->text.str != NULL) {
+        const struct ls_statement sent = ls_statement_of(s->text.str, s->text.length);
+
+        return ls_command_changes_parsing(&sent);
+    }
+    return (ls_command_takes_settings(st) || st->target == LS_ON_DATABASE) &&
+           ls_command_changes_parsing(st);
+}
+
 static const char *find_reason(const struct ls_public_session *s, const struct ls_rewrite_query *q,
                                const wsrep_key_t *keys, size_t count, bool has_printed_model)
 {
@@ -72,7 +84,7 @@ static const char *find_reason(const struct ls_public_session *s, const struct l
          (ls_command_recreates(&st) && has_fulltext_index(keys, count)))) {
         return "cannot read the settings of a session that holds LOCK TABLES. UNLOCK TABLES first";
     }
-    if (ls_command_takes_settings(&st) && ls_command_changes_parsing(&st) && !has_printed_model) {
+    if (is_parsed_differently(s, &st) && !has_printed_model) {
         return "cannot read the mode in which it has parsed the statement. Use SET SESSION in "
                "place of SET STATEMENT";
     }
