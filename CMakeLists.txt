@@ -1,6 +1,6 @@
 # Lockstep: one library per second-level folder, each with the same few lines.
 cmake_minimum_required(VERSION 3.20)
-project(lockstep VERSION 0.7.0 LANGUAGES C)
+project(lockstep VERSION 0.8.0 LANGUAGES C)
 
 set(CMAKE_C_STANDARD 11)
 set(CMAKE_C_STANDARD_REQUIRED ON)
