@@ -1,6 +1,6 @@
 # shellcheck shell=bash
-# The server looks up a trigger's table before DROP TRIGGER is ordered. Behind a rename of that table it keeps the trigger on
-# its own node, which the comparison of definitions must report.
+# The server looks up a trigger's table before DROP TRIGGER is ordered. Behind a rename of that table it would keep the trigger on
+# its own node only. So the statement is refused, and its repetition works.
 # shellcheck source=test/cluster/digests.sh
 . "$(dirname "$0")/digests.sh"
 test_begin
@@ -11,6 +11,7 @@ must cluster_start 3
 must sql 1 "CREATE DATABASE d"
 hold=$(node_dir 2)/data/hold_ddl
 drop_waits() { sql 2 "SET wsrep_sync_wait = 0; SHOW PROCESSLIST" | grep -q "in isolation.*DROP TRIGGER"; }
+triggers() { for i in 1 2 3; do sql $i "SET wsrep_sync_wait = 15; SELECT COUNT(*) FROM information_schema.TRIGGERS WHERE TRIGGER_SCHEMA = 'd'"; done | xargs; }
 
 for rename in "RENAME TABLE d.t TO d.u" "ALTER TABLE d.t RENAME TO d.u"; do
     must sql 1 "CREATE TABLE d.t (id INT PRIMARY KEY); CREATE TRIGGER d.g BEFORE INSERT ON d.t FOR EACH ROW DO 1"
@@ -18,15 +19,17 @@ for rename in "RENAME TABLE d.t TO d.u" "ALTER TABLE d.t RENAME TO d.u"; do
     echo ./d/t.frm >"$hold"
     must sql 1 "$rename"
     must wait_until 60 test -e "$hold.reached"
-    sql 2 "DROP TRIGGER d.g" &
+    sql 2 "DROP TRIGGER d.g" >"$LS_WORK/answer" 2>&1 &
     drop=$!
     must wait_until 60 drop_waits
     sleep 2 # the other nodes read the renamed table while they still have the trigger
     rm "$hold" "$hold.reached"
-    must wait "$drop"
-    expect "$rename: the trigger that stays is reported" all_show "triggers of d.u on node2"
-    expect "  and verify of its database shows it" eval 'ctl_exits 1 1 verify d --max-pause=30s && ctl_said "trigger d.g"'
-    must node_stop 2 && must node_wipe 2 && must node_start 2
-    expect "  a rebuild ends the report" all_show none
+    wait "$drop"
+    expect "$rename: DROP TRIGGER is refused" grep -q "^ERROR 1180 .*Repeat the statement" "$LS_WORK/answer"
+    expect_same "  all nodes keep the trigger" "1 1 1" "$(triggers)"
+    expect_same "  and report no difference" none "$(verdict 1)"
+    expect "  the repetition succeeds" sql 2 "DROP TRIGGER d.g"
+    expect_same "  on all nodes" "0 0 0" "$(triggers)"
+    expect "  which verify finds equal" ctl_exits 0 1 verify d --max-pause=30s
     must sql 1 "DROP TABLE d.u"
 done

@@ -20,7 +20,7 @@ for name in gate locker victim writer; do must session_open $name 1; done
 # The victim has only locked row 1. Node 2 changes that row, and then waits for d.z.
 must says gate "LOCK TABLES d.gate WRITE"
 must says locker "LOCK TABLES d.z WRITE"
-must says victim "BEGIN; SELECT v INTO @v FROM d.r WHERE id = 1 FOR UPDATE; UPDATE d.r SET v = v + 1 WHERE id = 2"
+must says victim "BEGIN; SELECT v INTO @v FROM d.r WHERE id = 1 LOCK IN SHARE MODE; UPDATE d.r SET v = v + 1 WHERE id = 2"
 must sql 2 "BEGIN; INSERT INTO d.gate VALUES (); UPDATE d.r SET v = 5 WHERE id = 1; INSERT INTO d.z VALUES (); COMMIT"
 seqno=$(status 2 wsrep_last_committed)
 session_send victim COMMIT

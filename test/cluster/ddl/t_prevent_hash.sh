@@ -28,12 +28,12 @@ for image in MINIMAL NOBLOB; do
 done
 expect "in fragments" repeated "SET wsrep_trx_fragment_size = 1" "INSERT INTO page (url) VALUES ('f'); DELETE FROM page WHERE url = 'f'"
 
-# writers VALUE: each node inserts 300 values; $i counts them, and $node is its number.
+# writers VALUE: each node inserts 300 values; $i counts them, and $node is its number. Generated ids would conflict too.
 writers() {
     local node pids=()
     must run 1 "TRUNCATE page"
     for node in 1 2 3; do
-        for ((i = 0; i < 300; i++)); do eval "echo \"INSERT INTO page (url) VALUES ($1);\""; done |
+        for ((i = 0; i < 300; i++)); do eval "echo \"INSERT INTO page (id, url) VALUES ($((3 * i + node)), $1);\""; done |
             client $node --force --init-command="SET wsrep_retry_autocommit = 0" t 2>"$LS_WORK/errors.$node" &
         pids+=($!)
     done
