@@ -1,5 +1,4 @@
-/* The table of all hooks. scripts/check-hooks generates the table in
- * docs/internals/mariadb-adapter.md from it. */
+/* The table of all hooks. scripts/check-hooks checks that each row is complete. */
 #include "plugin/provider/mariadb/hooks/hooks.h"
 
 #include "plugin/provider/mariadb/hooks/alter_table.h"
