@@ -9,7 +9,8 @@ profile_without log_key "the oldest release has no such option"
 releases=(0.1.0:4fc6e78 0.1.0:0a71a58 0.2.0:983d4120 0.3.0:9404e66b 0.4.0:8ca7683f 0.5.0:7bb769e1 0.6.0:271ca7f7 0.7.0:e467087f)
 test_begin
 must with_plugin
-mapfile -t versions < <(sed -n 's/^## \([0-9.]*\)$/\1/p' "$LS_ROOT/CHANGELOG.md")
+own=$(sed -n 's/^project(lockstep VERSION \([0-9.]*\) .*/\1/p' "$LS_ROOT/CMakeLists.txt")
+mapfile -t versions < <(sed -n 's/^## \([0-9.]*\)$/\1/p' "$LS_ROOT/CHANGELOG.md" | grep -vxF "$own")
 for version in "${versions[@]}"; do
     expect "the changelog's $version is among them" grep -qF " $version:" <<<" ${releases[*]}"
 done
