@@ -2,6 +2,7 @@
 #include "plugin/provider/loader.h"
 
 #include "plugin/provider/client/abort.h"
+#include "plugin/provider/client/certify.h"
 #include "plugin/provider/client/commit.h"
 #include "plugin/provider/client/fragment.h"
 #include "plugin/provider/client/pause.h"
@@ -110,15 +111,15 @@ static const wsrep_t table = {
     .disconnect = ls_connect_close,
     .recv = ls_recv_loop,
     .assign_read_view = assign_read_view,
-    .certify = ls_commit_certify,
+    .certify = ls_certify_transaction,
     .commit_order_enter = ls_commit_order_enter,
     .commit_order_leave = ls_commit_order_leave,
     .release = ls_commit_release,
     .replay_trx = ls_replay_trx,
     .abort_certification = ls_abort_certification,
     .rollback = ls_fragment_rollback,
-    .append_key = ls_commit_append_key,
-    .append_data = ls_commit_append_data,
+    .append_key = ls_certify_append_key,
+    .append_data = ls_certify_append_data,
     .sync_wait = ls_sync_wait,
     .last_committed_id = ls_sync_wait_last_committed,
     .free_connection = free_connection,

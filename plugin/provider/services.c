@@ -1,7 +1,7 @@
 /* wsrep_certify_v1, and the config service, which shows the options as typed parameters. */
 #include "plugin/provider/services.h"
 
-#include "plugin/provider/client/commit.h"
+#include "plugin/provider/client/certify.h"
 #include "plugin/provider/node/node.h"
 
 wsrep_status_t wsrep_certify_v1(wsrep_t *self, wsrep_conn_id_t conn, wsrep_ws_handle_t *handle,
@@ -11,7 +11,7 @@ wsrep_status_t wsrep_certify_v1(wsrep_t *self, wsrep_conn_id_t conn, wsrep_ws_ha
     if (ls_node_of(self)->restore != NULL) {
         return self->certify(self, conn, handle, flags, meta);
     }
-    return ls_commit_certify_v1(self, conn, handle, flags, meta, seq_cb);
+    return ls_certify_transaction_v1(self, conn, handle, flags, meta, seq_cb);
 }
 
 /* ---- options as typed parameters ---- */

@@ -1,4 +1,4 @@
-/* The wsrep calls that carry a transaction from its first key to its release. */
+/* The wsrep calls that carry a transaction through the commit order to its release. */
 #ifndef LS_PROVIDER_CLIENT_COMMIT_H
 #define LS_PROVIDER_CLIENT_COMMIT_H
 
@@ -7,20 +7,6 @@
 struct ls_provider;
 struct ls_trx;
 
-#include <stddef.h>
-#include <stdint.h>
-
-wsrep_status_t ls_commit_append_key(wsrep_t *self, wsrep_ws_handle_t *handle,
-                                    const wsrep_key_t *keys, size_t count, wsrep_key_type_t type,
-                                    wsrep_bool_t copy);
-wsrep_status_t ls_commit_append_data(wsrep_t *self, wsrep_ws_handle_t *handle,
-                                     const wsrep_buf_t *data, size_t count, wsrep_data_type_t type,
-                                     wsrep_bool_t copy);
-wsrep_status_t ls_commit_certify(wsrep_t *self, wsrep_conn_id_t conn, wsrep_ws_handle_t *handle,
-                                 uint32_t flags, wsrep_trx_meta_t *meta);
-wsrep_status_t ls_commit_certify_v1(wsrep_t *self, wsrep_conn_id_t conn, wsrep_ws_handle_t *handle,
-                                    uint32_t flags, wsrep_trx_meta_t *meta,
-                                    const wsrep_seq_cb_t *seq_cb);
 wsrep_status_t ls_commit_order_enter(wsrep_t *self, const wsrep_ws_handle_t *handle,
                                      const wsrep_trx_meta_t *meta);
 wsrep_status_t ls_commit_order_leave(wsrep_t *self, const wsrep_ws_handle_t *handle,
