@@ -43,7 +43,7 @@ class Citations(unittest.TestCase):
     def test_index_that_differs_from_the_rules(self):
         protocol = self.root / FILES[1]
         text = protocol.read_text()
-        row = next(line for line in text.splitlines(True) if line.startswith("| 12 | Election |"))
+        row = next(line for line in text.splitlines(True) if line.startswith("12. [Election]"))
         for old, new, fault in ((row, "", "the index lacks rule 12"),
                                 ("**Rule 12.", "**Rule 999. New.**\n\n**Rule 12.", "the index lacks rule 999"),
                                 (row, row + row.replace("12", "999"), "names rule 999, which does not exist"),
