@@ -1,4 +1,12 @@
-/* See invitation.h. */
+/* See invitation.h.
+ *
+ * An invitation is PREFIX and these bytes in base64url: a flag for an arbitrator, the expiry (64
+ * bits, Unix time), the inviter's host and port, the SHA-256 of the public key of the inviter's CA,
+ * a secret of 16 bytes, and 32 bits of their hash.
+ *
+ * The joiner sends one request on each TLS connection, and gets one answer. Both have a 32-bit
+ * length, and then VERSION, which is independent of the cluster format. An unknown one is refused.
+ */
 #include "plugin/ctl/host/invitation.h"
 
 #include "plugin/ctl/cli/text.h"

@@ -1,6 +1,6 @@
 /* The text of an invitation, and the messages with which a joiner redeems it. Pure functions; the
- * layouts are in docs/internals/formats.md. Every name and address that a decoder returns can be
- * written into an option file or a shell script as it is. */
+ * layouts are in invitation.c. Every name and address that a decoder returns can be written into an
+ * option file or a shell script as it is. */
 #ifndef LS_CTL_HOST_INVITATION_H
 #define LS_CTL_HOST_INVITATION_H
 
