@@ -15,6 +15,7 @@ static void assert_filtered(const char *lines, const char *wanted)
 {
     static const char provider[] = "Cannot apply seqno %lld on %s: %s\0the disk has only %u MiB\0"
                                    "Duplicate entry '%s' in %s\0Synced\0"
+                                   "a constant without an enShifting to %s (TO: %lld)\0"
                                    "4711\0rolled back by %s%s";
     static const char server[] = "WSREP: Server status change \0INSERT INTO %s VALUES (%llu\0"
                                  "%s WHERE id = %d\0pending";
@@ -40,6 +41,7 @@ static void test_log_keeps_own_words(void **state)
                     NOTE "Cannot apply seqno 1 on 0.0 (db1): db1:7\n");
     assert_filtered(NOTE "rolled back by ced",
                     NOTE "rolled back by ced\n"); /* the end of a string */
+    assert_filtered(NOTE "Shifting to Synced (TO: 3)", NOTE "Shifting to Synced (TO: 3)\n");
     assert_filtered(NOTE "WSREP: Server status change a -> b",
                     NOTE "WSREP: Server status change ?\n");
 }
@@ -55,6 +57,7 @@ static void test_log_loses_values(void **state)
     assert_filtered(NOTE "rolled back by a BF abort, key 4711", NOTE "rolled back by ?\n");
     assert_filtered(NOTE "Cannot apply seqno 1 on db1: INSERT INTO t VALUES (4711)",
                     NOTE "Cannot apply seqno 1 on db1: ?\n");
+    assert_filtered(NOTE "rolled back by Shifting to Synced (TO: 4711)", NOTE "rolled back by ?\n");
     assert_filtered(NOTE "SQL: DELETE FROM t WHERE id = 4711\n 0: len 4; hex 80001267;\nsecret",
                     NOTE "?\n(2 lines left out)\n");
 }

@@ -15,6 +15,7 @@
 /* The bytes of a format's own. Fewer could match a row by chance, above all behind a TEXT. */
 #define WORDS_MIN 8
 #define LOOSE_WORDS_MIN 16
+#define LEAD_SIZE 4 /* of a message, by which its format is found within a string */
 #define FILLS_MAX 24
 #define DEPTH_MAX 3
 #define STEPS_MAX 200 /* of the search for one format's fills */
@@ -78,7 +79,8 @@ static char kind_of(char conversion)
                                                       : TEXT);
 }
 
-static void add_format(struct ls_log_filter *f, const char *text, bool is_own)
+/* The pattern is NULL if the text is no format that can be used, and otherwise for free(). */
+static struct format format_of(const char *text, bool is_own)
 {
     LS_AUTO char *pattern = ls_alloc(strlen(text) + 1);
     size_t len = 0, words = 0, fills = 0;
@@ -92,7 +94,7 @@ static void add_format(struct ls_log_filter *f, const char *text, bool is_own)
         }
         text += 1 + strspn(text + 1, "-+#0123456789.*`hlzjt");
         if (*text == '\0' || ++fills > FILLS_MAX) {
-            return;
+            return (struct format){0};
         }
         if (len == 0 || pattern[len - 1] != TEXT) { /* where a text ends is not known */
             pattern[len++] = kind_of(*text);
@@ -100,12 +102,23 @@ static void add_format(struct ls_log_filter *f, const char *text, bool is_own)
     }
     if (words >= WORDS_MIN && strchr(pattern, ' ') != NULL &&
         (pattern[0] != TEXT || (is_own && words >= LOOSE_WORDS_MIN))) {
-        if (f->count == f->capacity) {
-            f->capacity = 2 * f->capacity + 1024;
-            f->formats = ls_resize_array(f->formats, f->capacity, sizeof(*f->formats));
-        }
-        f->formats[f->count++] = (struct format){ls_strdup(pattern), words, is_own};
+        return (struct format){ls_strdup(pattern), words, is_own};
     }
+    return (struct format){0};
+}
+
+static void add_format(struct ls_log_filter *f, const char *text, bool is_own)
+{
+    const struct format format = format_of(text, is_own);
+
+    if (format.pattern == NULL) {
+        return;
+    }
+    if (f->count == f->capacity) {
+        f->capacity = 2 * f->capacity + 1024;
+        f->formats = ls_resize_array(f->formats, f->capacity, sizeof(*f->formats));
+    }
+    f->formats[f->count++] = format;
 }
 
 static int most_words_first(const void *a, const void *b)
@@ -215,13 +228,34 @@ static bool matches(const char *pattern, const char *text, size_t fill, struct m
     return false;
 }
 
+/* Returns the pattern of a message whose format is the end of one of the provider's strings, for
+ * free(), or NULL. The linker merges such strings, and puts no NUL behind a printable constant. */
+static char *find_in_strings(const struct ls_log_filter *f, const char *text, struct match *m)
+{
+    const char *at = ls_ctl_buf_text(&f->strings), *end = at + f->strings.size;
+
+    if (strnlen(text, LEAD_SIZE) < LEAD_SIZE) {
+        return NULL;
+    }
+    for (; (at = memmem(at, (size_t)(end - at), text, LEAD_SIZE)) != NULL; at++) {
+        char *pattern = format_of(at, true).pattern;
+
+        m->steps = 0;
+        if (pattern != NULL && matches(pattern, text, 0, m)) {
+            return pattern;
+        }
+        free(pattern);
+    }
+    return NULL;
+}
+
 /* What stands between quotes is a value, even if it reads like a name. The server's formats serve
  * only for a whole message: some are SQL, and could match a statement with its numbers. */
 /* NOLINTNEXTLINE(misc-no-recursion): up to DEPTH_MAX */
 static void add_filtered(const struct ls_log_filter *f, const char *text, int depth,
                          struct ls_ctl_buf *out)
 {
-    const struct format *found = NULL;
+    const char *found = NULL;
     struct match m;
 
     if (is_known(f, text)) {
@@ -231,21 +265,23 @@ static void add_filtered(const struct ls_log_filter *f, const char *text, int de
     for (size_t i = 0; found == NULL && depth < DEPTH_MAX && i < f->count; i++) {
         m.steps = 0;
         if ((depth == 0 || f->formats[i].is_own) && matches(f->formats[i].pattern, text, 0, &m)) {
-            found = &f->formats[i];
+            found = f->formats[i].pattern;
         }
     }
+    LS_AUTO char *inner = found == NULL && depth == 0 ? find_in_strings(f, text, &m) : NULL;
+    found = found != NULL ? found : inner;
     if (found == NULL) {
         ls_ctl_buf_add(out, "?");
         return;
     }
     const char *const *end = m.ends;
-    for (const char *p = found->pattern; *p != '\0'; p++) {
+    for (const char *p = found; *p != '\0'; p++) {
         const size_t size = *p > HEX ? 1 : (size_t)(*end++ - text);
         LS_AUTO char *fill = *p == TEXT ? ls_ctl_format("%.*s", (int)size, text) : NULL;
 
         if (fill == NULL) {
             ls_ctl_buf_bytes(out, text, size);
-        } else if (p > found->pattern && strchr("'\"", p[-1]) != NULL) {
+        } else if (p > found && strchr("'\"", p[-1]) != NULL) {
             ls_ctl_buf_add(out, "?");
         } else {
             add_filtered(f, fill, depth + 1, out);
