@@ -35,7 +35,7 @@ applier_waits() {
 }
 must session_open writer 1
 must session_open holder 1
-must is_silent session writer "USE t; BEGIN; SELECT 1 FROM k WHERE id = 1 AND n < 0 FOR UPDATE; INSERT INTO b VALUES (3, $LARGE)"
+must is_silent session writer "USE t; BEGIN; SELECT 1 FROM k WHERE id = 1 AND n < 0 LOCK IN SHARE MODE; INSERT INTO b VALUES (3, $LARGE)"
 must is_silent session holder "SET wsrep_on = OFF; LOCK TABLES t.held READ"
 must sql 2 "USE t; BEGIN; INSERT INTO held VALUES (1); UPDATE k SET n = 1 WHERE id = 1; COMMIT"
 must wait_until 20 applier_waits

@@ -24,7 +24,7 @@ applier_waits() { [ -n "$(sql 1 "SET wsrep_sync_wait = 0; SELECT 1 FROM informat
 # An earlier write-set waits for a table until the transaction is certified, and then needs a row that it has locked.
 session_open writer 1
 session_open holder 1
-must is_silent session writer "USE d; BEGIN; SELECT 1 FROM r WHERE id = 1 AND n < 0 FOR UPDATE; INSERT INTO t VALUES (2)"
+must is_silent session writer "USE d; BEGIN; SELECT 1 FROM r WHERE id = 1 AND n < 0 LOCK IN SHARE MODE; INSERT INTO t VALUES (2)"
 must is_silent session holder "SET wsrep_on = OFF; LOCK TABLES d.held READ"
 must sql 2 "USE d; BEGIN; INSERT INTO held VALUES (1); UPDATE r SET n = 1; COMMIT"
 must wait_until 20 applier_waits
