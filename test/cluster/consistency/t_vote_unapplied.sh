@@ -37,8 +37,9 @@ replay_without_tmpdirs() {
 all_go_on() { sql_within 20 2 "INSERT INTO t.held VALUES ()" && tables_equal "1 2 3" t.held t.k t.b && cluster_has_size 1 3; }
 
 # Without patches the appliers cannot wait for the replay, but vote at once.
-replay_without_tmpdirs "BEGIN; SELECT 1 FROM k WHERE id = 1 AND n < 0 FOR UPDATE; INSERT INTO b VALUES (1, $LARGE); COMMIT"
+replay_without_tmpdirs "BEGIN; SELECT 1 FROM k WHERE id = 1 AND n < 0 LOCK IN SHARE MODE; INSERT INTO b VALUES (1, $LARGE); COMMIT"
 expect "a replay that fails on all nodes gives its client an error" grep -q "^ERROR 1213" "$LS_WORK/answer"
+expect_same "  although it has passed certification" 0 "$(status 1 wsrep_local_cert_failures)"
 must all_go_on
 expect_same "  and is on no node" 0 "$(sql 3 "SELECT COUNT(*) FROM t.b")"
 must set_mode 777 1 2 3

@@ -26,7 +26,8 @@ must transparent_set yes 1 2
 must start_lacking
 expect "when it joins later, it takes writes and DDL" sql 3 "INSERT INTO t.k VALUES ('taken'); CREATE TABLE t.a (id SERIAL)"
 expect "and logs what does not hold" log_says 3 "cluster.transparent is on, but this node's server lacks patches"
-expect_same "it keeps its step of ids" "3 1" "$(sql 3 "SELECT @@auto_increment_increment") $(sql 1 "SELECT @@auto_increment_increment")"
+count_in_steps() { [ "$(for i in 1 2 3; do sql $i "SELECT @@auto_increment_increment"; done | xargs)" = "3 3 3" ]; }
+expect "it keeps its step of ids, and the other nodes take theirs" wait_until 30 count_in_steps
 expect "it can become the writer" ctl_exits 0 1 switchover node3 --yes
 must sql 1 "INSERT INTO t.k VALUES ('applied')"
 expect_same "it applies and reads" applied,before,taken "$(sql 3 "SET wsrep_sync_wait = 1; SELECT GROUP_CONCAT(k ORDER BY k) FROM t.k")"
