@@ -20,7 +20,7 @@ must ahead_launch 1 "ALTER TABLE t.m FORCE, $BY_COPY, LOCK=SHARED"
 expect "the page names the statement" shows '#work' 'ALTER TABLE on t.m.*from node1.*writes to this table wait'
 expect "a node that is ready" shows '#work' 'node1 ready'
 expect "and one that copies" shows '#work' 'node2 [0-9][^a-z]*k? rows copied'
-expect "the summary still has the risk of two nodes first" shows '#headline' '^One failure can stop the cluster'
+expect "the summary still has the risk of two nodes first" shows '#summary' '^. ?The cluster is healthy *One failure can stop the cluster'
 fast
 must ahead_succeeds
 expect "the card goes with the statement" wait_until 30 browser_true 'document.querySelector("#running").hidden'
