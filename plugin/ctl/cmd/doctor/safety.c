@@ -145,8 +145,8 @@ static const struct required {
     {"wsrep_on", "ON", LS_DOCTOR_ERROR, "Writes on this node are not replicated", COMPARE},
     {"binlog_format", "ROW", LS_DOCTOR_ERROR, "Statements can have another result on each node",
      COMPARE},
-    {"default_storage_engine", "InnoDB", LS_DOCTOR_WARNING,
-     "The rows of new tables are not replicated", RESTART},
+    {"default_storage_engine", "InnoDB", LS_DOCTOR_WARNING, "Only tables in InnoDB are replicated",
+     RESTART},
     {"innodb_autoinc_lock_mode", "2", LS_DOCTOR_WARNING,
      "Inserts can deadlock with appliers on the AUTO_INCREMENT lock", RESTART},
     {"wsrep_osu_method", "TOI", LS_DOCTOR_WARNING, "DDL changes only this node", COMPARE},
@@ -184,9 +184,11 @@ static void check_replication_settings(struct ls_doctor *d, const struct ls_ctl_
     }
     if (ls_doctor_variable_is(n, "unique_checks", "OFF") &&
         ls_doctor_variable_is(n, "foreign_key_checks", "OFF")) {
-        ls_doctor_report(d, n, LS_DOCTOR_WARNING, "Turn them off only in sessions that load dumps.",
-                         "unique_checks and foreign_key_checks are both OFF. A failing statement "
-                         "can undo earlier inserts on this node only.");
+        ls_doctor_report(
+            d, n, LS_DOCTOR_WARNING, "Turn them off only in sessions that load dumps.",
+            "unique_checks and foreign_key_checks are both OFF. A failing statement %s.",
+            n->provider == LS_CTL_GALERA ? "can undo earlier inserts on this node only"
+                                         : "can roll its whole transaction back, with error 1213");
     }
 }
 

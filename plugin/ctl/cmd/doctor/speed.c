@@ -81,9 +81,7 @@ static void check_slow_settings(struct ls_doctor *d, const struct ls_ctl_node *n
                          "Debug logging is on. It slows commits and fills the error log.");
     }
     if (ls_doctor_flag_is(n, "cert.optimistic_pa", false) && n->provider == LS_CTL_LOCKSTEP) {
-        ls_doctor_report(d, n, LS_DOCTOR_NOTE,
-                         "Remove it from wsrep_provider_options and restart, unless a table has a "
-                         "unique key USING HASH.",
+        ls_doctor_report(d, n, LS_DOCTOR_NOTE, "Remove it from wsrep_provider_options and restart.",
                          "cert.optimistic_pa is off, so fewer write-sets are applied in parallel.");
     }
     if (ls_doctor_option_number(n, "fc.time_limit", 1) == 0) {
