@@ -19,6 +19,7 @@ expect "variables and options of each type, given to a replica" ctl_exits 0 3 se
     max_allowed_packet=64M long_query_time=0.5 slow_query_log=1 time_zone=+02:00 character_set_server=latin2 event_scheduler=ON \
     sql_mode=ANSI_QUOTES,EMPTY_STRING_IS_NULL optimizer_switch=mrr=on wsrep_slave_threads=6 innodb_buffer_pool_size=96M \
     "log.retention=P3D; gcs.fc_factor=0.5" ack.level=all
+expect "a period is shown as it was given" ctl_said "node1: log.retention = P3D$"
 have_all() {
     has "$1" max_connections 500 && has "$1" wait_timeout 600 && has "$1" max_allowed_packet 67108864 && has "$1" long_query_time 0.500000 &&
         has "$1" slow_query_log 1 && has "$1" time_zone +02:00 && has "$1" character_set_server latin2 && has "$1" event_scheduler ON &&

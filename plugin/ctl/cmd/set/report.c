@@ -173,14 +173,18 @@ static enum ls_ctl_exit advise(const struct survey *s)
 
 /* ---- after a change ---- */
 
-static void say_state(const json_t *on, const char *name)
+/* MariaDB 11 hands an option on in a form of its own, such as PT259200.000000S for P3D, so a value
+ * that means the same is shown as it was given. `given` is NULL for one that was taken back. */
+static void say_state(const json_t *on, const char *name, const char *given)
 {
     const char *node = ls_ctl_json_get(on, "node"), *reason = ls_ctl_json_get(on, "reason");
+    const char *value = ls_ctl_json_get(on, "value");
     const bool has_value = json_is_string(json_object_get(on, "value"));
 
     if (ls_ctl_json_is(on, "state", states[IN_FORCE].word)) {
         ls_ctl_say(LS_CTL_GOOD, "%s: %s %s%s", node, name, has_value ? "= " : "was taken back",
-                   ls_ctl_json_get(on, "value"));
+                   has_value && given != NULL && ls_shared_is_same(name, given, value) ? given
+                                                                                       : value);
     } else {
         ls_ctl_say(LS_CTL_WARN, "%s: %s: %s%s%s", node, name, ls_ctl_json_get(on, "state"),
                    reason[0] != '\0' ? ": " : "", reason);
@@ -206,7 +210,7 @@ enum ls_ctl_exit ls_set_report_change(struct ls_ctl_cluster *c, struct ls_ctl_no
         json_auto_t *all = states_of(&s, name, json_string_value(value));
 
         LS_EACH_JSON (on, all) {
-            say_state(on, name);
+            say_state(on, name, json_string_value(value));
             json_object_set_new(on, "option", ls_ctl_json_text(name));
             json_object_set(on, "value", value);
             json_array_append(changed, on);
