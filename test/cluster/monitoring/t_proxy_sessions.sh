@@ -48,7 +48,11 @@ expect "also while another node lacks the setting" ctl_exits 4 1 haproxy --proxy
 expect "which it names" ctl_said "node[23] does not accept"
 expect "doctor warns of that" ctl_exits 1 1 doctor --json
 expect "with the effect" ctl_json 'any(f["severity"] == "warning" and "PROXY protocol" in f["problem"] for f in j["findings"])'
+expect "status is not healthy either" ctl_exits 1 1 status --json
+expect "and names those nodes" ctl_json 'sorted(p["node"] for p in j["problems"] if "PROXY protocol" in p["text"]) == ["node2", "node3"]'
 must set_everywhere "proxy_protocol_networks = '$PROXY'"
+ctl 1 status --json >"$LS_WORK/ctl.out"
+expect "until all have the setting" ctl_json 'not any("PROXY protocol" in p["text"] for p in j["problems"])'
 expect "that advice works" ctl_exits 0 1 haproxy --proxy-protocol
 expect "then a file without it gets a warning" eval "ctl_exits 0 1 haproxy && ctl_said 'add --proxy-protocol'"
 must serve --proxy-protocol "db1=${LS_HOST[1]}" "db2=${LS_HOST[2]}"

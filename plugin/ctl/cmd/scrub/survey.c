@@ -5,6 +5,7 @@
 #include "plugin/ctl/cluster/jobs.h"
 #include "plugin/ctl/cluster/login.h"
 #include "plugin/ctl/cluster/members.h"
+#include "plugin/ctl/cluster/proxy_protocol.h"
 #include "plugin/ctl/cluster/scheduled_events.h"
 #include "plugin/problems/scrub.h"
 #include "plugin/records/job.h"
@@ -71,6 +72,7 @@ static void check_cluster(struct ls_problems *p, const struct ls_ctl_cluster *c)
     LS_AUTO_MEMBERS members = ls_ctl_members_of(c->nodes[0]);
 
     ls_scheduled_events_add_problems(p, c);
+    ls_proxy_protocol_add_problems(p, c);
     ls_archive_add_problems(p, c->nodes[0], ARCHIVE_REUSE_US);
     LS_EACH_NODE (n, c) {
         if (n->mysql == NULL) {

@@ -6,6 +6,7 @@
 #include "plugin/ctl/cluster/facts.h"
 #include "plugin/ctl/cluster/jobs.h"
 #include "plugin/ctl/cluster/login.h"
+#include "plugin/ctl/cluster/proxy_protocol.h"
 #include "plugin/ctl/cluster/scheduled_events.h"
 #include "plugin/problems/jobs.h"
 #include "plugin/problems/members.h"
@@ -89,6 +90,7 @@ static void check_cluster(struct ls_problems *p, const struct ls_ctl_cluster *c,
     ls_ctl_check_unmatched(p, c);
     ls_archive_add_problems(p, witness, ARCHIVE_REUSE_US);
     ls_scheduled_events_add_problems(p, c);
+    ls_proxy_protocol_add_problems(p, c);
     if (has(witness, "lockstep_format_enables") && !has(witness, "lockstep_format_obstacle")) {
         ls_problems_add(p, LS_LEVEL_NOTE, LS_PROBLEM_OLD_FORMAT, NULL,
                         "'lockstepctl upgrade-format' would enable %s",
