@@ -26,7 +26,7 @@ const struct ls_ctl_option ls_ctl_general_options[] = {
     {"json", NULL, "Print the result as one line of JSON. Messages still go to standard error.",
      .flag = &ls_ctl_common.json},
     {"defaults-file", "FILE", "Read only this option file.", .text = &ls_ctl_file_choice.only},
-    {"defaults-extra-file", "FILE", "Read this option file too, before `~/.my.cnf`.",
+    {"defaults-extra-file", "FILE", "Also read this file, before `~/.my.cnf`.",
      .text = &ls_ctl_file_choice.extra},
     {"defaults-group-suffix", "SUFFIX", "Also read the groups whose names end in this.",
      .text = &ls_ctl_file_choice.suffix},

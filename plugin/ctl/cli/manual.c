@@ -8,7 +8,6 @@
 
 #include <ctype.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 #define HELP_WIDTH 80
@@ -22,20 +21,16 @@ enum format { HELP, MAN, MARKDOWN };
 static const char introduction[] =
     "`lockstepctl` shows and operates a Lockstep cluster. As root on a node it needs no "
     "options.\n\n"
-    "It finds a server as the `mariadb` client does, and reads the connection options from the "
-    "same groups of the same option files, and from `[lockstepctl]`. It finds the other nodes in "
-    "that server's `wsrep_incoming_addresses`, and logs in to them over TCP. A node that fails "
-    "gets one line, and the other nodes are still shown.\n\n"
-    "Root on a node reaches the other nodes with the admin login, which `admin-login` creates. An "
-    "account on the command line, or in a file that it names, is the only one that is tried. One "
-    "in `[lockstepctl]` is tried first, and one in `[client]` if there is no better one:\n\n"
-    "    [lockstepctl]\n"
-    "    user = admin\n"
-    "    password = secret\n\n"
+    "It connects as the `mariadb` client does, with the same option files and the further group "
+    "`[lockstepctl]`. It reaches the other nodes over TCP, at that server's "
+    "`wsrep_incoming_addresses`. A node that fails gets one line, and the rest are still shown.\n\n"
+    "Root on a node logs in there with the account of `admin-login`. An account on the command "
+    "line, or in a file that it names, is the only one tried. A `user` and `password` in "
+    "`[lockstepctl]` are tried first, and those in `[client]` if there is no better account.\n\n"
     "A TIME is in seconds, or ends with `ms`, `s`, `m`, `h` or `d`. Colours appear only on a "
     "terminal, and not if `NO_COLOR` is set. Control characters and bytes that are not UTF-8 are "
-    "printed as `\\xNN`. After Ctrl-C a command cleans up; a second Ctrl-C ends it at once. "
-    "When its terminal is closed it cleans up too, and under `nohup` it goes on.";
+    "printed as `\\xNN`. A command cleans up after Ctrl-C, or when its terminal is closed without "
+    "`nohup`; a second Ctrl-C ends it at once.";
 
 static const char exit_codes[] =
     "- `0`: success.\n"
@@ -174,7 +169,12 @@ static void print_option(const struct ls_ctl_option *o, enum format f)
     if (o->value != NULL) {
         ls_ctl_buf_add(&term, o->text == &ls_ctl_login.password ? "[=%s]" : "=%s", o->value);
     }
-    print_entry(term.text, o->help, f);
+    if (o->list != NULL && f == MARKDOWN) {
+        ls_ctl_buf_add(&term, "...");
+    }
+    LS_AUTO char *help =
+        ls_ctl_format("%s%s", o->help, o->list != NULL && f != MARKDOWN ? " May be repeated." : "");
+    print_entry(term.text, help, f);
 }
 
 static void print_options(const struct ls_ctl_option *o, enum format f)
@@ -211,23 +211,39 @@ static char *link_to(const char *title)
     return link;
 }
 
-/* One row for the options of `c` that the section of `home` explains; NULL: the shared ones. */
+/* The command under which the reference page explains the option; NULL for a shared one. */
+static const struct ls_ctl_command *home_of(const struct ls_ctl_option *o)
+{
+    const struct ls_ctl_command *first = NULL;
+
+    return is_shared(o, &first) ? NULL : first;
+}
+
+static bool is_archive_option(const struct ls_ctl_option *o)
+{
+    return strncmp(o->name, "s3-", strlen("s3-")) == 0 ||
+           strncmp(o->name, "archive-", strlen("archive-")) == 0;
+}
+
+static void begin_options(enum format f)
+{
+    fputs(f == MARKDOWN ? "\n| Option | Meaning |\n|---|---|\n" : "", stdout);
+}
+
+/* One row for the options of `c` that the section of `home` explains. */
 static void print_references(const struct ls_ctl_command *c, const struct ls_ctl_command *home)
 {
     LS_AUTO_BUF struct ls_ctl_buf names = {0};
-    const struct ls_ctl_command *first = NULL;
 
     for (const struct ls_ctl_option *o = c->options; o != NULL && o->name != NULL; o++) {
-        if (home == (is_shared(o, &first) ? NULL : first)) {
+        const struct ls_ctl_command *first = home_of(o);
+
+        if (first != NULL && first == home) {
             ls_ctl_buf_add(&names, ", `--%s`", o->name);
         }
     }
-    for (const struct ls_ctl_option *o = ls_ctl_change_options;
-         home == NULL && (c->flags & LS_CTL_CHANGES) != 0 && o->name != NULL; o++) {
-        ls_ctl_buf_add(&names, ", `--%s`", o->name);
-    }
     if (names.size > 0) {
-        LS_AUTO char *link = link_to(home != NULL ? home->name : "shared options");
+        LS_AUTO char *link = link_to(home->name);
 
         printf("| %s | See %s. |\n", names.text + strlen(", "), link);
     }
@@ -236,17 +252,49 @@ static void print_references(const struct ls_ctl_command *c, const struct ls_ctl
 /* The reference page explains each option once, and only names it under further commands. */
 static void print_own_options(const struct ls_ctl_command *c)
 {
-    const struct ls_ctl_command *first = NULL;
+    bool begun = false;
 
     for (const struct ls_ctl_option *o = c->options; o != NULL && o->name != NULL; o++) {
-        if (!is_shared(o, &first) && first == c) {
+        if (home_of(o) != NULL && !begun) {
+            begin_options(MARKDOWN);
+            begun = true;
+        }
+        if (home_of(o) == c) {
             print_option(o, MARKDOWN);
         }
     }
     for (const struct ls_ctl_command *const *home = ls_ctl_commands; *home != c; home++) {
         print_references(c, *home);
     }
-    print_references(c, NULL);
+}
+
+/* The shared options and the arguments of `c`, if it has any. */
+static void print_synopsis(const struct ls_ctl_command *c)
+{
+    LS_AUTO_BUF struct ls_ctl_buf rest = {0};
+    bool archive = false;
+
+    for (const struct ls_ctl_option *o = ls_ctl_change_options;
+         (c->flags & LS_CTL_CHANGES) != 0 && o->name != NULL; o++) {
+        ls_ctl_buf_add(&rest, " [--%s]", o->name);
+    }
+    for (const struct ls_ctl_option *o = c->options; o != NULL && o->name != NULL; o++) {
+        if (home_of(o) == NULL && is_archive_option(o)) {
+            archive = true;
+        } else if (home_of(o) == NULL) {
+            ls_ctl_buf_add(&rest, " [--%s%s%s]", o->name, o->value != NULL ? "=" : "",
+                           o->value != NULL ? o->value : "");
+        }
+    }
+    if (archive) {
+        ls_ctl_buf_add(&rest, " [ARCHIVE-OPTION...]");
+    }
+    if (c->arguments != NULL) {
+        ls_ctl_buf_add(&rest, " %s", c->arguments);
+    }
+    if (rest.size > 0) {
+        printf("\n    lockstepctl %s%s\n", c->name, rest.text);
+    }
 }
 
 /* The first command whose description has this part of that of `c`. */
@@ -286,23 +334,39 @@ static void print_own_description(const struct ls_ctl_command *c)
     print_text(text.text, MARKDOWN);
 }
 
-static void print_shared_options(void)
+static void print_shared_options(bool of_archive)
 {
     const struct ls_ctl_command *first = NULL;
 
-    print_options(ls_ctl_change_options, MARKDOWN);
+    print_heading(of_archive ? "Archive options" : "Shared options", false, MARKDOWN);
+    begin_options(MARKDOWN);
+    print_options(of_archive ? NULL : ls_ctl_change_options, MARKDOWN);
     for (const struct ls_ctl_command *const *c = ls_ctl_commands; *c != NULL; c++) {
         for (const struct ls_ctl_option *o = (*c)->options; o != NULL && o->name != NULL; o++) {
-            if (is_shared(o, &first) && first == *c) {
+            if (is_shared(o, &first) && first == *c && is_archive_option(o) == of_archive) {
                 print_option(o, MARKDOWN);
             }
         }
     }
 }
 
-static void begin_options(enum format f)
+static void print_connection_options(enum format f)
 {
-    fputs(f == MARKDOWN ? "\n| Option | Meaning |\n|---|---|\n" : "", stdout);
+    LS_AUTO_BUF struct ls_ctl_buf plain = {0};
+
+    print_heading("Connection options", false, f);
+    begin_options(f);
+    for (const struct ls_ctl_option *o = ls_ctl_login_options; o->name != NULL; o++) {
+        if (o->help != NULL) {
+            print_option(o, f);
+        } else {
+            ls_ctl_buf_add(&plain, "%s `--%s=%s`",
+                           plain.size == 0 ? "These are as for the `mariadb` client:" : ",",
+                           o->name, o->value);
+        }
+    }
+    ls_ctl_buf_add(&plain, ".");
+    print_text(plain.text, f);
 }
 
 static char *usage_of(const struct ls_ctl_command *c)
@@ -311,37 +375,41 @@ static char *usage_of(const struct ls_ctl_command *c)
                          c->arguments != NULL ? c->arguments : "");
 }
 
+/* The command's section of the reference page. */
+static void print_section(const struct ls_ctl_command *c)
+{
+    LS_AUTO char *summary = ls_ctl_format("%s.", c->summary);
+
+    print_heading(c->name, true, MARKDOWN);
+    print_synopsis(c);
+    print_text(summary, MARKDOWN);
+    if (c->description != NULL) {
+        print_own_description(c);
+    }
+    print_own_options(c);
+}
+
+/* The command's --help, or its section of the man page. */
 static void print_command(const struct ls_ctl_command *c, enum format f)
 {
-    bool changes = (c->flags & LS_CTL_CHANGES) != 0;
     LS_AUTO char *usage = usage_of(c);
-    char *text;
+    LS_AUTO char *text = f == HELP ? ls_ctl_format("%s.", c->summary)
+                                   : ls_ctl_format("    %s\n\n%s.", usage, c->summary);
 
     if (f == HELP) {
         printf("Usage: %s\n", usage);
-        text = ls_ctl_format("%s.", c->summary);
     } else {
         print_heading(c->name, true, f);
-        text = ls_ctl_format("    %s\n\n%s.", usage, c->summary);
     }
     print_text(text, f);
-    if (c->description != NULL && f == MARKDOWN) {
-        print_own_description(c);
-    } else if (c->description != NULL) {
+    if (c->description != NULL) {
         print_text(c->description, f);
     }
     if (f == HELP) {
         print_heading("Options", false, f);
-    } else if (c->options != NULL || changes) {
-        begin_options(f);
     }
-    if (f == MARKDOWN) {
-        print_own_options(c);
-    } else {
-        print_options(c->options, f);
-        print_options(changes ? ls_ctl_change_options : NULL, f);
-    }
-    free(text);
+    print_options(c->options, f);
+    print_options((c->flags & LS_CTL_CHANGES) != 0 ? ls_ctl_change_options : NULL, f);
 }
 
 /* The title of the group that begins with this command; NULL if none does. */
@@ -380,8 +448,7 @@ void ls_ctl_print_help(const struct ls_ctl_command *command, const char *family)
     if (family == NULL) {
         print_heading("General options", false, HELP);
         print_options(ls_ctl_general_options, HELP);
-        print_heading("Connection options", false, HELP);
-        print_options(ls_ctl_login_options, HELP);
+        print_connection_options(HELP);
         fputs("\nExit codes:", stdout);
         print_text(exit_codes, HELP);
     }
@@ -401,6 +468,20 @@ static void print_index(void)
     }
 }
 
+static void print_reference_of_commands(void)
+{
+    print_index();
+    print_text("A synopsis names only the [shared options](#shared-options) and [archive "
+               "options](#archive-options) of its command; a table has the others. One that ends "
+               "in `...` may be repeated.",
+               MARKDOWN);
+    for (const struct ls_ctl_command *const *c = ls_ctl_commands; *c != NULL; c++) {
+        print_section(*c);
+    }
+    print_shared_options(false);
+    print_shared_options(true);
+}
+
 static void print_manual(enum format f)
 {
     if (f == MAN) {
@@ -416,22 +497,15 @@ static void print_manual(enum format f)
     print_text(introduction, f);
     print_heading("Commands", false, f);
     if (f == MARKDOWN) {
-        print_index();
+        print_reference_of_commands();
     }
-    for (const struct ls_ctl_command *const *c = ls_ctl_commands; *c != NULL; c++) {
+    for (const struct ls_ctl_command *const *c = ls_ctl_commands; f == MAN && *c != NULL; c++) {
         print_command(*c, f);
-    }
-    if (f == MARKDOWN) {
-        print_heading("Shared options", false, f);
-        begin_options(f);
-        print_shared_options();
     }
     print_heading("General options", false, f);
     begin_options(f);
     print_options(ls_ctl_general_options, f);
-    print_heading("Connection options", false, f);
-    begin_options(f);
-    print_options(ls_ctl_login_options, f);
+    print_connection_options(f);
     print_heading("Exit codes", false, f);
     print_text(exit_codes, f);
     if (f == MAN) {

@@ -9,10 +9,8 @@
 
 #define LS_MOMENT_HELP                                                                             \
     "A TIME is `14:05`, `yesterday 9:30pm`, `2026-03-01 14:05:30`, the same with `Z` or "          \
-    "`+01:00`, "                                                                                   \
-    "`10 minutes ago`, `2h` or `@UNIXTIME`. Without a zone it is in this machine's. A "            \
-    "transaction's time is when its last statement began, in whole seconds, by the clock of the "  \
-    "node that ran it."
+    "`+01:00`, `10 minutes ago`, `2h` or `@UNIXTIME`. Without a zone it is in this machine's. A "  \
+    "transaction's time is when its last statement began, in whole seconds of its origin's clock."
 
 int64_t ls_moment_now(void);
 /* A local time that a change of daylight saving time skips or repeats is an error. */

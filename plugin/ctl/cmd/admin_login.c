@@ -17,13 +17,12 @@ static const char *file;
 
 static const struct ls_ctl_option options[] = {
     {"from", "PATTERN",
-     "Accept the login only from these hosts, such as `10.0.0.%`. They must include all nodes. "
-     "May be repeated. Default: as before, or all hosts.",
+     "Accept the login only from these hosts, such as `10.0.0.%`, which must include all nodes. "
+     "Default: as before, or all hosts.",
      .list = &request.from},
     {"rotate", NULL, "Choose a new password.", .flag = &request.rotate},
     {"file", "FILE",
-     "Also write the login to this option file, for a machine that is not a node. There, install "
-     "it as `" LS_CTL_ADMIN_FILE "`.",
+     "Also write the login to this file, which another machine can use as `" LS_CTL_ADMIN_FILE "`.",
      .text = &file},
     {0}};
 
@@ -167,12 +166,11 @@ const struct ls_ctl_command ls_ctl_admin_login_command = {
     .name = "admin-login",
     .summary = "Let root on every node use all commands without options",
     .description =
-        "Creates the account `" LS_CTL_ADMIN_USER "` with all privileges and a random password. "
-        "The password replicates to the data directory of every node, where root can read it and "
-        "no SQL account can. Run it once, as root on any Synced node of a Lockstep or Galera "
-        "cluster. It can be repeated, and asks no question.\n\n"
-        "It then logs in to the other nodes. The exit code is 1 if that fails on any, or a node is "
-        "missing.",
+        "Creates the account `" LS_CTL_ADMIN_USER
+        "` with all privileges and a random password, which replicates to every node's data "
+        "directory, where root can read it and no SQL account can. Run it once, as root on any "
+        "Synced node of a Lockstep or Galera cluster. It can be repeated, and asks no question.\n\n"
+        "It exits with 1 if a node is missing, or does not accept the new login.",
     .options = options,
     .flags = LS_CTL_CONNECTS | LS_CTL_CHANGES,
     .run = run,

@@ -19,7 +19,7 @@ static int64_t limit = 10, since_us;
 static const struct ls_ctl_option options[] = {
     {"limit", "N", "Show this many tables, keys, statements and latest conflicts. Default: 10.",
      .number = &limit},
-    {"since", "TIME", "Count only the conflicts of this last period, among those that are kept.",
+    {"since", "TIME", "Count only the kept conflicts of this last period.",
      .duration_us = &since_us},
     {0}};
 
@@ -403,14 +403,13 @@ const struct ls_ctl_command ls_ctl_conflicts_command = {
     .name = "conflicts",
     .summary = "Show the tables, keys and statements behind deadlock errors",
     .description =
-        "A conflict is a certification failure, a BF abort, or a deadlock within one node. It is "
-        "recorded on the node that lost it, and the command merges the lists of all nodes. Tables "
-        "are counted since each server started. Keys, accounts and statements come from the latest "
-        "100 conflicts of each node. Statements are shown without their literals.\n\n"
-        "It needs the status plugin, and the `PROCESS` privilege to see any names. The exit code "
-        "is 1 if a node is missing or could not be asked. The JSON has `total`, `deadlocks`, "
-        "`unlisted_deadlocks` (which only InnoDB has counted), `tables`, `keys`, `statements`, "
-        "`latest`, `keys_hidden` and `skipped`.",
+        "Merges the certification failures, BF aborts and local deadlocks that all nodes have "
+        "lost. Tables are counted since each server started. Keys, accounts and statements, "
+        "without their literals, come from each node's latest 100 conflicts.\n\n"
+        "It needs the status plugin, and `PROCESS` to see names. It exits with 1 if a node is "
+        "missing or could not be asked. The JSON has `total`, `deadlocks`, `unlisted_deadlocks` "
+        "(which only InnoDB has counted), `tables`, `keys`, `statements`, `latest`, `keys_hidden` "
+        "and `skipped`.",
     .options = options,
     .flags = LS_CTL_CONNECTS,
     .run = run,

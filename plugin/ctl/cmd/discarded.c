@@ -172,15 +172,13 @@ const struct ls_ctl_command ls_ctl_discarded_command = {
     .name = "discarded",
     .summary = "List the commits that a vote has discarded",
     .description =
-        "If most nodes cannot apply a commit, a vote discards it, although its client may have "
-        "seen it succeed. This command lists such commits until they are dismissed, with the files "
-        "in which the nodes have saved them, and prints the commands that put the oldest one back. "
-        "`log show`, `log export` and `discarded put-back` read such a file with `--from`. Each "
-        "node lists its oldest "
-        "eight at most, and counts the rest.\n\n"
+        "Most nodes could not apply these commits, whose clients may have seen them succeed. They "
+        "are listed until you dismiss them, with their saved files and the commands that put the "
+        "oldest one back. `log show`, `log export` and `discarded put-back` read such a file with "
+        "`--from`. Each node lists its oldest eight at most, and counts the rest.\n\n"
         "The JSON has `commits`, each with `seqno`, `node` (its origin), `what`, `time` and "
-        "`files` (`node`, `path`), and the number of `unlisted` ones. The exit code is 1 if there "
-        "is such a commit.",
+        "`files` (`node`, `path`), and the number of `unlisted` ones. It exits with 1 if there is "
+        "any.",
     .flags = LS_CTL_CONNECTS,
     .run = run_list,
 };
@@ -192,10 +190,9 @@ const struct ls_ctl_command ls_ctl_discarded_dismiss_command = {
     .max_arguments = 1,
     .summary = "End the report on discarded commits",
     .description =
-        "Ends the report on the commit with this seqno, which `discarded` must list, and on all "
-        "earlier ones. It holds for all nodes: one that is down learns it when it rejoins. The "
-        "command changes no table and deletes no file. It needs the `SUPER` privilege.\n\n"
-        "The JSON has `dismissed`, with the commits as `discarded` lists them.",
+        "This covers the seqno, which `discarded` must list, and all earlier ones, on all nodes, "
+        "also those that are down. It needs `SUPER`, changes no table and deletes no file. The "
+        "JSON has the `dismissed` commits, as `discarded` lists them.",
     .flags = LS_CTL_CONNECTS | LS_CTL_CHANGES,
     .run = run_dismiss,
 };

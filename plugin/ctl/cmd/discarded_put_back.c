@@ -461,8 +461,7 @@ static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
 
 static const struct ls_ctl_option options[] = {
     {"cascade", NULL,
-     "Let foreign keys delete or change the children of the commit's rows, also those that were "
-     "written since.",
+     "Let foreign keys delete or change the children of the commit's rows, also newer ones.",
      .flag = &allows_cascades},
     LS_SOURCE_OPTIONS,
     {0},
@@ -475,19 +474,14 @@ const struct ls_ctl_command ls_ctl_discarded_put_back_command = {
     .max_arguments = 1,
     .summary = "Repeat the row changes of a discarded commit",
     .description =
-        "Repeats the row changes of a commit that a vote has discarded, in one new transaction. "
-        "Run it on a node, as root, with the file that `discarded` names. The account needs "
-        "`BINLOG REPLAY`, `PROCESS` and the rights to read and write the tables. Triggers do not "
-        "run: the "
-        "rows that they wrote come back with the rest. Sequences stay as they are. `--dry-run` "
-        "does all the work and rolls back.\n\n"
-        "It changes nothing and exits with 4 if a row to update or delete no longer has the "
-        "values from before the commit, or if a unique or foreign key rejects a row. Without "
-        "`--cascade` it does the same if a foreign key with `CASCADE` or `SET NULL` would change a "
-        "child, since the log does not show which children the commit had reached. It also "
-        "refuses what it cannot check: DDL, a table outside InnoDB or with more columns than it "
-        "had, and a `binlog_row_image` other than `FULL`. For those it prints the commands that "
-        "repeat the commit unchecked.\n\n"
+        "They form one new transaction. Run it as root on a node, with the file that `discarded` "
+        "names. Privileges, triggers, sequences and `--dry-run` are as for `undo`.\n\n"
+        "It refuses if a row to update or delete has changed since, or a unique or foreign key "
+        "rejects a row. Without `--cascade` it refuses if `CASCADE` or `SET NULL` would change a "
+        "child, since the log does not show which children the commit had reached. It also refuses "
+        "what it cannot check: DDL, a table outside InnoDB or with more columns than it had, and a "
+        "`binlog_row_image` other than `FULL`. For those it prints the commands that repeat the "
+        "commit unchecked.\n\n"
         "The JSON has `put_back`, `rows` and `refusal`.",
     .options = options,
     .flags = LS_CTL_CONNECTS | LS_CTL_CHANGES,

@@ -22,8 +22,7 @@ static bool close_rest;
 #define FILE_OPTION                                                                                \
     {                                                                                              \
         "file", "FILE",                                                                            \
-            "A further disabled file, if `disabled-file` of `lockstep-health` is not the "         \
-            "provider's `writer.disabled_file`.",                                                  \
+            "The `disabled-file` of `lockstep-health`, if it is not `writer.disabled_file`.",      \
             .list = &extra_files                                                                   \
     }
 
@@ -31,8 +30,8 @@ static const struct ls_ctl_option drain_options[] = {
     {"timeout", "TIME", "How long to wait for clients to leave; 0: not at all. Default: 30 s.",
      .duration_us = &timeout_us},
     {"close", NULL,
-     "Then close the connections that remain, each between two of its transactions. Those of a "
-     "proxy's write port are closed as soon as the writer has moved.",
+     "Then close the remaining connections, each between two transactions; those of a proxy's "
+     "write port as soon as the writer has moved.",
      .flag = &close_rest},
     FILE_OPTION,
     {0}};
@@ -188,20 +187,16 @@ static enum ls_ctl_exit run_undrain(const struct ls_ctl_list *arguments)
 const struct ls_ctl_command ls_ctl_drain_command = {
     .name = "drain",
     .summary = "Take this node out of the load balancers' rotation",
-    .description =
-        "Creates the node's disabled file, so it runs on the node's machine. Health checks then "
-        "fail "
-        "and the writer moves to another node; the node keeps replicating and voting, and stays "
-        "drained across a restart. It asks first only if no other node is in rotation, and warns "
-        "if no health endpoint runs.\n\n"
-        "It then waits until no client is connected over TCP, which needs the `PROCESS` privilege. "
-        "The exit code is 1 if, at the time-out, a client still runs a statement or has an open "
-        "transaction. `restart` drains by itself.\n\n"
-        "On the writer, a transaction of a proxy's write port gets that time too, if it is open 5 "
-        "s "
-        "after the move. The port's other connections are closed meanwhile. The proxy cuts what is "
-        "left at the time-out, and a client that neither pauses nor commits a write. The exit code "
-        "is 1 in both cases.",
+    .description = "Run it on the node, whose disabled file it creates. Health checks then fail "
+                   "and the writer moves; the node keeps replicating and voting, and stays drained "
+                   "across a restart. It asks first only if no other node is in rotation, and "
+                   "warns if no health endpoint runs.\n\n"
+                   "It then waits until no client is connected over TCP, which needs `PROCESS`. It "
+                   "exits with 1 if a statement or transaction is still open at the time-out.\n\n"
+                   "On the writer, a transaction of a proxy's write port gets that time too, if it "
+                   "is open 5 s after the move; the port's other connections are closed meanwhile. "
+                   "The proxy cuts what is left at the time-out, and a client that neither pauses "
+                   "nor commits a write. Both give the exit code 1.",
     .options = drain_options,
     .flags = LS_CTL_CONNECTS | LS_CTL_CHANGES,
     .run = run_drain,
@@ -211,7 +206,7 @@ const struct ls_ctl_command ls_ctl_undrain_command = {
     .name = "undrain",
     .summary = "Put this node back into rotation",
     .description = "Removes the disabled file. Health checks pass again once the node is `Synced`. "
-                   "It also gives back the turn of a `restart` that is not to be finished.",
+                   "It also frees the turn of an unfinished `restart`.",
     .options = undrain_options,
     .flags = LS_CTL_CONNECTS | LS_CTL_CHANGES,
     .run = run_undrain,

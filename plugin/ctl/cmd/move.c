@@ -23,15 +23,13 @@ static struct ls_ctl_list given_peers;
 
 static const struct ls_ctl_option options[] = {
     {"address", "HOST[:PORT]",
-     "Where the other nodes reach this one now. Default: the machine's only address, and the port "
-     "that the node has.",
+     "Where the other nodes reach this one now. Default: the machine's only address, and the "
+     "present port.",
      .text = &ls_setup_options.address},
-    {"peer", "HOST[:PORT]",
-     "The present address of another node, if this one knows none that is still valid. May be "
-     "repeated.",
+    {"peer", "HOST[:PORT]", "Another node's present address, if this one knows no valid one.",
      .list = &given_peers},
-    {"start-command", "COMMAND", "As for `join`.", .text = &ls_setup_options.start_command},
-    {"stop-command", "COMMAND", "As for `join`.", .text = &ls_setup_options.stop_command},
+    LS_SETUP_START_OPTION,
+    LS_SETUP_STOP_OPTION,
     {0}};
 
 static bool is_same(const struct ls_address *a, const struct ls_address *b)
@@ -288,12 +286,11 @@ static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
 const struct ls_ctl_command ls_ctl_move_command = {
     .name = "move",
     .summary = "Give this node the new address of its machine",
-    .description =
-        "Stops the server, issues a certificate for the new address, writes that and the other "
-        "nodes' addresses to `62-lockstep-node.cnf`, starts the server, and returns when it is "
-        "`Synced`. The node keeps its data and its vote, and no other node needs a change. Run it "
-        "as root after the machine's address has changed. After an interruption, repeat it.\n\n"
-        "Never run it on a copy of a node, which would then take that node's place.",
+    .description = "Stops the server, issues a certificate for the new address, writes that and "
+                   "the other nodes' addresses to `62-lockstep-node.cnf`, starts the server, and "
+                   "returns when it is `Synced`. The node keeps its data and its vote, and no "
+                   "other node needs a change. Run it as root, and again after an interruption.\n\n"
+                   "Never run it on a copy of a node, which would then take that node's place.",
     .options = options,
     .flags = LS_CTL_CONNECTS | LS_CTL_CHANGES,
     .run = run,

@@ -88,9 +88,8 @@ const struct ls_ctl_command ls_ctl_page_command = {
     .summary = "Print the link to this node's live page, with its token",
     .description =
         "Without the token, the health endpoint names no database, table or account. `init` makes "
-        "it, and `join` copies it. Run the command as root on the node's machine.\n\n"
-        "All nodes should have the same token. A new one counts at once, without a restart. The "
-        "JSON has `link`, `token` and `file`.",
+        "it and `join` copies it, because all nodes should have the same. A new one counts at "
+        "once. Run the command as root on the node. The JSON has `link`, `token` and `file`.",
     .options = options,
     .flags = LS_CTL_CONNECTS,
     .run = run,

@@ -15,12 +15,11 @@
 
 static struct ls_ctl_list server_options;
 
-static const struct ls_ctl_option options[] = {
-    {"server-option", "NAME=VALUE",
-     "An option from the server's command line, such as `datadir` or `wsrep_provider_options`. It "
-     "overrides the option files, and may be repeated.",
-     .list = &server_options},
-    {0}};
+static const struct ls_ctl_option options[] = {{"server-option", "NAME=VALUE",
+                                                "An option from the server's command line, such as "
+                                                "`datadir`, which overrides the option files.",
+                                                .list = &server_options},
+                                               {0}};
 
 static void warn_of(const json_t *lines)
 {
@@ -150,13 +149,11 @@ const struct ls_ctl_command ls_ctl_recovery_position_command = {
     .summary = "Print the position that a cluster manager should compare",
     .description =
         "Takes the position that `mariadbd --wsrep-recover` has logged, and prints the one that a "
-        "bootstrap of this node would reach with its write-set log. If all nodes went down "
-        "together, the one with the highest has "
-        "every acknowledged commit. If they went down one after another, a former leader may "
-        "report the highest and still lack commits; `recover` compares terms too. A log that does "
-        "not continue the database does not count. "
-        "It is an error if a node that crashed has no log. "
-        "`lockstep-mariadbd-safe` calls this; so can a recovery script of your own.\n\n"
+        "bootstrap would reach with the write-set log. If all nodes went down together, the "
+        "highest has every acknowledged commit. Otherwise a former leader may report the highest "
+        "and still lack commits; `recover` compares terms too. A log that does not continue the "
+        "database does not count, and a crashed node without a log is an error. "
+        "`lockstep-mariadbd-safe` calls this; so can your own script.\n\n"
         "A higher position is recorded in `lockstep-reported.dat`. The next start then asks the "
         "storage engine, even if that position is in `grastate.dat` or `--wsrep-start-position`.",
     .options = options,

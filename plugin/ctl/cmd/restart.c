@@ -19,13 +19,8 @@ static const struct ls_ctl_option options[] = {
      "Go on although the cluster cannot spare the node, or clients are in a transaction. It still "
      "waits for its turn.",
      .flag = &wanted.force},
-    {"start-command", "COMMAND",
-     "The shell command that starts the server. Default: `systemctl start`; without systemd, "
-     "`mariadbd` in the background.",
-     .text = &ls_setup_options.start_command},
-    {"stop-command", "COMMAND",
-     "The shell command that stops it. Default: `systemctl stop`; without systemd, SIGTERM.",
-     .text = &ls_setup_options.stop_command},
+    LS_SETUP_START_OPTION,
+    LS_SETUP_STOP_OPTION,
     {0}};
 
 static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
@@ -54,22 +49,19 @@ const struct ls_ctl_command ls_ctl_restart_command = {
     .summary = "Restart this node without an outage",
     .description =
         "Takes the cluster's turn to restart, drains the node, restarts its server, waits until it "
-        "is `Synced` and votes, and puts it back into rotation. Run it as root on the node. "
-        "Started "
-        "on several nodes at once, it restarts one after the other, and the writer last. A "
-        "node that was drained before stays drained, and one that is stopped is started.\n\n"
-        "It first tries the option files, and exits with 4 if the server would refuse them. With "
-        "`--start-command` it leaves that out.\n\n"
+        "is `Synced` and votes, and undrains it. Run it as root on the node. Started on several "
+        "nodes at once, it restarts them in turn, and the writer last. A drained node stays "
+        "drained, and a stopped one is started.\n\n"
+        "Without `--start-command`, it first tries the option files, and refuses if the server "
+        "would.\n\n"
         "The cluster can spare a node that is no donor, if another is `Synced` and in rotation. "
         "While a further node is missing or not `Synced`, the rest must be a majority of all. A "
         "replica can always be spared, and takes no turn.\n\n"
-        "The connections of a proxy's write port are closed as soon as the writer has moved, each "
-        "between two transactions; the proxy cuts a transaction that outlasts the move by 5 s. "
-        "Other connections are closed likewise if they outlast `--drain-timeout`. If such a "
-        "transaction outlasts it twice, the node is not restarted, and the exit code is 1.\n\n"
+        "The connections of a proxy's write port end as in a `switchover`. Other connections are "
+        "closed between two transactions after `--drain-timeout`. If a transaction outlasts it "
+        "twice, the command exits with 1 and does not restart.\n\n"
         "The turn never expires, so a node that fails to start keeps the others from restarting. "
-        "Repeat the command to finish an interrupted restart. `undrain` on that node, or its "
-        "removal, frees the turn too.",
+        "Repeat the command there, or free the turn with `undrain` or `remove`.",
     .options = options,
     .flags = LS_CTL_CONNECTS | LS_CTL_CHANGES,
     .run = run,

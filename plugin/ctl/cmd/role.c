@@ -212,22 +212,19 @@ static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
 }
 
 static const struct ls_ctl_option options[] = {
-    {"voter", "NODE", "A replica that is to vote and take writes. May be repeated.",
-     .list = &voters},
-    {"replica", "NODE", "A voter that is to become a replica. May be repeated.", .list = &replicas},
+    {"voter", "NODE", "A replica to promote.", .list = &voters},
+    {"replica", "NODE", "A voter to demote.", .list = &replicas},
     {0},
 };
 
 const struct ls_ctl_command ls_ctl_role_command = {
     .name = "role",
     .summary = "Make a replica a voter, or a voter a replica",
-    .description =
-        "Changes roles while the nodes run, without an SST. `NODE` is a member's name or UUID. "
-        "With both options the nodes exchange their roles, and the replica gets its vote first. "
-        "Repeat the command if it is interrupted.\n\n"
-        "The cluster records the roles, so `node.role` need not be changed. A replica must be "
-        "`Synced` and have caught up, and a `Synced` voter must remain. The command needs "
-        "the `SUPER` privilege.",
+    .description = "This needs no restart and no SST. `NODE` is a member's name or UUID. With both "
+                   "options the nodes exchange their roles, and the replica gets its vote first. "
+                   "After an interruption, repeat it.\n\n"
+                   "`node.role` can stay. A replica must be `Synced` and have caught up, and a "
+                   "`Synced` voter must remain. The command needs `SUPER`.",
     .options = options,
     .flags = LS_CTL_CONNECTS | LS_CTL_CHANGES,
     .run = run,

@@ -19,11 +19,9 @@ static bool fix_schema;
 static const char *other_engines;
 
 static const struct ls_ctl_option options[] = {
-    {"fix-schema", NULL, "First convert the tables of other storage engines to InnoDB.",
-     .flag = &fix_schema},
+    {"fix-schema", NULL, "First convert those tables to InnoDB.", .flag = &fix_schema},
     {"other-engines", "VALUE",
-     "First set `cluster.other_engines`. `keep` goes on taking writes to such tables, and the "
-     "other values leave them read-only.",
+     "First set `cluster.other_engines`. Only `keep` leaves those tables writable.",
      .text = &other_engines},
     {0}};
 
@@ -259,13 +257,11 @@ const struct ls_ctl_command ls_ctl_upgrade_format_command = {
     .name = "upgrade-format",
     .summary = "Raise the cluster format after an upgrade",
     .description =
-        "Raises it to the newest that the node supports, and refuses if a member is too old or not "
-        "connected. A missing node gets a warning. This cannot be undone. It needs the `SUPER` "
-        "privilege.\n\n"
-        "From format 10 on, writes to tables outside InnoDB are refused. If there are such tables, "
-        "it lists them and asks whether to convert them. `--yes` does not answer that question: it "
-        "then exits with 4 unless you give one of the options. A cluster that converts new tables "
-        "goes on doing so.",
+        "Takes the newest that the node supports, and refuses if a member is too old or not "
+        "connected. A missing node gets a warning. It needs `SUPER`, and cannot be undone.\n\n"
+        "From format 10 on, writes to tables outside InnoDB are refused. The command lists such "
+        "tables and asks whether to convert them; with `--yes` it refuses unless one of the "
+        "options answers that. A cluster that converts new tables goes on doing so.",
     .options = options,
     .flags = LS_CTL_CONNECTS | LS_CTL_CHANGES,
     .run = run,

@@ -12,12 +12,12 @@ static int64_t timeout_us = 60000000;
 static const struct ls_ctl_option options[] = {
     {"chunk-rows", "N", "Rows that one query checksums. Default: 10000.", .number = &chunk_rows},
     {"max-pause", "TIME",
-     "Longest time for which commits are paused to take snapshots at one seqno. With 0 they never "
-     "are, and chunks that are being written may stay undecided. Default: 1s.",
+     "The longest pause of commits. With 0 there is none, and chunks that are being written may "
+     "stay undecided. Default: 1s.",
      .duration_us = &max_pause_us},
     {"timeout", "TIME",
-     "Limit for each query, 0 for none. A table without a usable key is read by one query. "
-     "Default: 60s.",
+     "Limit for each query, which reads a whole table that has no usable key; 0: none. Default: "
+     "60s.",
      .duration_us = &timeout_us},
     {0}};
 
@@ -63,20 +63,18 @@ const struct ls_ctl_command ls_ctl_verify_command = {
     .arguments = "[DB[.TABLE]...]",
     .max_arguments = SIZE_MAX,
     .summary = "Compare the schemas and rows of all nodes while writes go on",
-    .description =
-        "Compares the definitions of databases, tables, views, triggers, routines and events, and "
-        "the rows of each table in chunks. Names the table and the key or key range of each "
-        "difference. Without arguments it takes all databases but `mysql` and `sys`, and of "
-        "`mysql` the time zones and shared settings. It changes "
-        "no data, and also works on a Galera cluster.\n\n"
-        "A difference is reported only if it shows with all nodes at the same seqno. On a busy "
-        "cluster, commits are paused briefly to take such snapshots.\n\n"
-        "The account needs `SELECT`, `SHOW VIEW`, `TRIGGER` and `EVENT`. For the pause it needs "
-        "`RELOAD`, and `DROP` on the database `lockstepctl`, which need not exist. With `PROCESS`, "
-        "it gives way to statements that wait for a table. With `SUPER`, "
-        "it also updates the differences that `status` shows.\n\n"
-        "Exits with 0 if the nodes are equal, with 1 if they differ, and with 3 if no difference "
-        "was found but a node or an object could not be compared.",
+    .description = "Covers databases, tables, views, triggers, routines and events, and names the "
+                   "key or key range of rows that differ. Without arguments it takes all databases "
+                   "but `mysql` and `sys`, and of `mysql` the time zones and shared settings. It "
+                   "changes no data, and also works with Galera.\n\n"
+                   "A difference counts only in snapshots of all nodes at one seqno, for which a "
+                   "busy cluster's commits are paused briefly.\n\n"
+                   "The account needs `SELECT`, `SHOW VIEW`, `TRIGGER` and `EVENT`. For the pause "
+                   "it needs `RELOAD`, and `DROP` on the database `lockstepctl`, which need not "
+                   "exist. With `PROCESS`, it gives way to statements that wait for a table. With "
+                   "`SUPER`, it also updates the differences that `status` shows.\n\n"
+                   "It exits with 1 if the nodes differ, and otherwise with 3 if a node or an "
+                   "object could not be compared.",
     .options = options,
     .flags = LS_CTL_CONNECTS,
     .run = run,

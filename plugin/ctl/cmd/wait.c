@@ -20,13 +20,11 @@ static int64_t members, timeout_us;
 
 static const struct ls_ctl_option options[] = {
     {"synced", NULL,
-     "Wait until the node is `Synced` in a primary component, and votes. A replica must lag by "
-     "less than 5 s instead. This is the default.",
+     "The default: the node is `Synced` in a primary component and votes, or is a replica under 5 "
+     "s behind.",
      .flag = &synced},
-    {"members", "N", "Also wait until the cluster has at least this many members.",
-     .number = &members},
-    {"timeout", "TIME", "Give up after this time, with exit code 1. Default: never.",
-     .duration_us = &timeout_us},
+    {"members", "N", "Also wait for at least this many members.", .number = &members},
+    {"timeout", "TIME", "Give up after this time. Default: never.", .duration_us = &timeout_us},
     {0}};
 
 /* What the wait is for now, for free(); NULL if it is over. */
@@ -130,8 +128,8 @@ static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
 const struct ls_ctl_command ls_ctl_wait_command = {
     .name = "wait",
     .summary = "Wait until a node is synced",
-    .description = "The server need not be running yet: the command keeps trying, and prints what "
-                   "it is waiting for. A refused login ends it at once. It also works with Galera.",
+    .description = "The server need not be running yet. The command prints what it waits for, and "
+                   "ends at once if its login is refused. It also works with Galera.",
     .options = options,
     .flags = LS_CTL_CONNECTS,
     .run = run,

@@ -23,47 +23,40 @@ const struct ls_ctl_option ls_setup_option_table[] = {
     {"name", "NAME", "This node's name. Default: the host name, up to the first dot.",
      .text = &O.name},
     {"address", "HOST[:PORT]",
-     "Where the other nodes reach this one. Default: for `init` the machine's only address, for "
-     "`join` the one that leads to the inviter; port 4567.",
+     "Where the other nodes reach this one. Default: the machine's only address, or the one "
+     "towards the inviter; port 4567.",
      .text = &O.address},
     {"site", "NAME",
-     "The site of this node (`node.site`). Traffic between sites is compressed, and an SST stays "
-     "within a site. Default: `default`.",
+     "This node's `node.site`. Traffic between sites is compressed, and an SST stays within a "
+     "site. Default: `default`.",
      .text = &O.site},
     {"replica", NULL,
-     "For `join`: make this node a replica (`node.role`), which serves reads but never votes or "
-     "takes a write.",
+     "For `join`: make this node a replica, which serves reads but never votes or writes.",
      .flag = &O.replica},
     {"health-port", "PORT",
      "The port of the health endpoint and the live page; HAProxy's agent-check gets the next one. "
      "0 turns both off. Default: 9200.",
      .number = &O.health_port},
     {"fix-schema", NULL,
-     "For `init`: first run the statements that its check of the schema offers. They convert "
-     "the tables of other storage engines to InnoDB, and give sequences `INCREMENT BY 0`.",
+     "For `init`: first convert the tables of other storage engines to InnoDB, and give sequences "
+     "`INCREMENT BY 0`.",
      .flag = &O.fix_schema},
     {"other-engines", "VALUE",
-     "For `init`: set `cluster.other_engines`. With tables outside InnoDB, `init` needs this, "
-     "`--fix-schema` or an answer on a terminal.",
+     "For `init`: set `cluster.other_engines`. Tables outside InnoDB need this, `--fix-schema` or "
+     "an answer on a terminal.",
      .text = &O.other_engines},
     {"transparent", NULL,
      "For `init`: fail if `cluster.transparent` cannot be on, and turn it on also over restored "
-     "data that had it off. A node that joins follows its cluster.",
+     "data that had it off. A joiner follows its cluster.",
      .flag = &O.transparent},
     {"separate", NULL,
-     "For `init`: create the cluster although another one dials this machine, as it does with a "
-     "former node. `--yes` does not answer that question.",
+     "For `init`: go on although another cluster dials this machine, as it does a former node. "
+     "`--yes` does not answer that question.",
      .flag = &O.separate},
     {"provider", "FILE", "The provider. Default: `/usr/lib/lockstep/liblockstep.so`.",
      .text = &O.provider},
-    {"start-command", "COMMAND",
-     "The shell command that starts the server, or the arbitrator. Default: `systemctl start`; "
-     "without systemd, the program itself in the background.",
-     .text = &O.start_command},
-    {"stop-command", "COMMAND",
-     "The shell command that stops the server. Default: `systemctl stop`; without systemd, "
-     "SIGTERM.",
-     .text = &O.stop_command},
+    LS_SETUP_START_OPTION,
+    LS_SETUP_STOP_OPTION,
     {0}};
 
 struct ls_setup_address_text ls_setup_address(const struct ls_address *a)

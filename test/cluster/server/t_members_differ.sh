@@ -35,7 +35,7 @@ expect "an absent member holds nothing up, and stops before what it cannot apply
 must wait_until 30 has_left
 expect "  without a vote" eval '! log_adds 1 "initiates vote" && ! log_adds 3 "Inconsisten"'
 ctl 3 status >"$LS_WORK/ctl.out" 2>"$LS_WORK/ctl.err"
-expect "  and status says why" ctl_said "cannot .*apply a CREATE SEQUENCE.*Its data are intact"
+expect "  and status says why" ctl_said "lacks a patch, and cannot .*apply a CREATE SEQUENCE.*Its data are intact"
 must node_stop 3
 log_mark 3
 must node_start 3

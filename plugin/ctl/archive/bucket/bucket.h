@@ -30,13 +30,13 @@ static inline bool ls_bucket_is_set(const char *value)
     {"s3-credentials-file", "FILE", "Has `aws_access_key_id` and `aws_secret_access_key`.",        \
      .text = &ls_bucket_choice.credentials_file},                                                  \
     {"s3-web-identity-token-file", "FILE",                                                         \
-     "In place of a key: a token, such as a service account's, that is exchanged for one.",        \
+     "A token, such as a service account's, to exchange for a key.",        \
      .text = &ls_bucket_choice.token_file},                                                        \
     {"s3-role-arn", "ARN",                                                                         \
      "The role that the token assumes.",                                                           \
      .text = &ls_bucket_choice.role},                                                              \
     {"s3-sts-endpoint", "URL",                                                                     \
-     "The server that exchanges the token. It has no default.",                                    \
+     "The server that exchanges the token.",                                    \
      .text = &ls_bucket_choice.sts_endpoint},                                                      \
     {"s3-sse", "METHOD",                                                                           \
      "Server-side encryption: `AES256`, `aws:kms` or `aws:kms:dsse`. Default: the bucket's.",      \

@@ -19,8 +19,8 @@ extern struct ls_source_choice ls_source_choice;
     }
 #define LS_SOURCE_OPTIONS                                                                          \
     {"from", "DIR",                                                                                \
-     "Read the log in this data directory, `gcache.dir` or archive, or the file of a discarded "   \
-     "commit. Default: the local node's.",                                                         \
+     "Read the log in this data directory, `gcache.dir` or archive, or a discarded commit's "      \
+     "file. Default: the local node's.",                                                           \
      .text = &ls_source_choice.from},                                                              \
         LS_SOURCE_KEY_OPTION
 

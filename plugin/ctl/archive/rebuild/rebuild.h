@@ -23,17 +23,14 @@ extern struct ls_rebuild_choice ls_rebuild_choice;
     {"backup", "NAME", "Start from this backup. Default: the newest sound one before the point.",  \
      .text = &ls_rebuild_choice.backup},                                                           \
     {"skip", "RANGE",                                                                              \
-     "Leave out the DDL at these seqnos: `N`, `FIRST-LAST` or `FIRST-`. May be repeated.",         \
+     "Leave out the DDL at these seqnos: `N`, `FIRST-LAST` or `FIRST-`.",         \
      .list = &ls_rebuild_choice.rulings.skipped},                                                  \
     {"accept", "RANGE",                                                                            \
-     "Execute the statements at these seqnos however they end, where the log cannot prove their "  \
-     "outcome. May be repeated.", .list = &ls_rebuild_choice.rulings.accepted},                             \
+     "Accept any outcome of the statements at these seqnos, where the log proves none.", .list = &ls_rebuild_choice.rulings.accepted},                             \
     {"server-option", "OPTION",                                                                    \
-     "An option for the server that replays, such as `innodb-buffer-pool-size=8G`. It overrides "  \
-     "what the backup has recorded. May be repeated.", .list = &ls_rebuild_choice.server_options}, \
+     "An option for the replaying server, such as `innodb-buffer-pool-size=8G`, which overrides the backup's.", .list = &ls_rebuild_choice.server_options}, \
     {"scratch", "DIR",                                                                             \
-     "Where temporary copies of the whole database, and of a bucket's log, are made. Default: "    \
-     "`$TMPDIR` or `/var/tmp`.",                                                                   \
+     "Where the database and a bucket's log are copied temporarily. Default: `$TMPDIR` or `/var/tmp`.",                                                                   \
      .text = &ls_rebuild_choice.scratch},                                                          \
     LS_SOURCE_KEY_OPTION, LS_BUCKET_OPTIONS
 /* clang-format on */

@@ -26,9 +26,9 @@ extern struct ls_plan ls_plan;
     {"backup-keep-for", "TIME",                                                                    \
      "How far back a restore can go. The archive stores it for all nodes. Default: the "           \
      "archive's, or 14d.", .duration_us = &ls_plan.keep_us},                                                             \
-    {"backup-test-every", "TIME", "The time between runs of `backup test`; 0: none. Default: 7d.", \
+    {"backup-test-every", "TIME", "How often `backup test` runs; 0: never. Default: 7d.", \
      .duration_us = &ls_plan.test_every_us},                                                       \
-    {"backup-scratch", "DIR", "Where a test makes its copy of the database. Default: `/var/tmp`.", \
+    {"backup-scratch", "DIR", "Where a test restores the database. Default: `/var/tmp`.", \
      .text = &ls_plan.scratch}
 /* clang-format on */
 

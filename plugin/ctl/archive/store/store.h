@@ -20,9 +20,8 @@
 #define LS_BACKUP_OUTPUT "mariabackup.txt" /* beside backup.json */
 #define LS_STORE_HELP                                                                              \
     "DIR is a directory, `s3://BUCKET/PREFIX` or `file:///PATH`, and defaults to `archive-dir` "   \
-    "in "                                                                                          \
-    "the `[lockstepctl]` group of the option files. That group can also have the options that "    \
-    "begin with `s3-` or `archive-`."
+    "in the option group `[lockstepctl]`, which can also have the options that begin with `s3-` "  \
+    "or `archive-`."
 
 /* archive-dir in the option files, for free(); NULL if it is not set. */
 char *ls_store_configured(void);

@@ -33,21 +33,13 @@
 static bool force;
 
 static const struct ls_ctl_option options[] = {
-    {"name", "NAME", "A new name for this node. Default: the one that it has.",
-     .text = &ls_setup_options.name},
+    {"name", "NAME", "Rename this node.", .text = &ls_setup_options.name},
     {"health-port", "PORT",
-     "The port of the health endpoint and the live page; HAProxy's agent-check gets the next one. "
-     "0 turns both off. Default: 9200, unless the node has Lockstep's endpoint already.",
+     "As for `init`. Default: 9200, unless the node has Lockstep's endpoint already.",
      .number = &ls_setup_options.health_port},
-    {"force", NULL, "Restart the node although the cluster cannot spare it, as for `restart`.",
-     .flag = &force},
-    {"start-command", "COMMAND",
-     "The shell command that starts the server, or the arbitrator. Default: `systemctl start`; "
-     "without systemd, the program itself in the background.",
-     .text = &ls_setup_options.start_command},
-    {"stop-command", "COMMAND",
-     "The shell command that stops it. Default: `systemctl stop`; without systemd, SIGTERM.",
-     .text = &ls_setup_options.stop_command},
+    {"force", NULL, "Restart although the cluster cannot spare the node.", .flag = &force},
+    LS_SETUP_START_OPTION,
+    LS_SETUP_STOP_OPTION,
     {0}};
 
 struct adoption {
@@ -455,17 +447,13 @@ static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
 const struct ls_ctl_command ls_ctl_adopt_command = {
     .name = "adopt",
     .summary = "Give a member that came from Galera, or was set up by hand, what init gives",
-    .description = "Run it as root once on each node and arbitrator of a running Lockstep cluster, "
-                   "in any order. "
-                   "The member gets a CA of its own and TLS, and is restarted once, as by "
-                   "`restart`. A node also "
-                   "gets `62-lockstep-node.cnf`, the admin login, the status plugin with its "
-                   "health endpoint, and "
-                   "the scrub. Its other settings stay. When the last member is adopted, the "
-                   "cluster refuses plain "
-                   "connections and the former CA, and every node can `invite`.\n\n"
-                   "After an interruption, repeat it. It exits with 4, and changes nothing, if the "
-                   "node is not `Synced`.",
+    .description =
+        "Run it as root once on each node and arbitrator of a running Lockstep cluster, in any "
+        "order. The member gets a CA of its own and TLS, and is restarted once, as by `restart`. A "
+        "node also gets `62-lockstep-node.cnf`, the admin login, the status plugin with its health "
+        "endpoint, and the scrub. Its other settings stay. When the last member is adopted, the "
+        "cluster refuses plain connections and the former CA, and every node can `invite`.\n\n"
+        "After an interruption, repeat it. It refuses a node that is not `Synced`.",
     .options = options,
     .flags = LS_CTL_CONNECTS | LS_CTL_CHANGES,
     .run = run,

@@ -31,16 +31,14 @@ static int64_t chunk_us = CHUNK_US, chunk_rows, pause_us;
 
 static const struct ls_ctl_option options[] = {
     {"cancel", NULL,
-     "End the unfinished change of the table, or a plain statement for which it is being built. "
+     "End the table's unfinished change, or any client's plain statement that is building it. "
      "Takes no CHANGE.",
      .flag = &cancel},
     {"method", "NAME",
-     "For a change that is not instant, use this method or none: online, copy or fenced. With "
-     "instant, refuse such a change.",
+     "Unless the change is instant, use this method or refuse: instant, online, copy or fenced.",
      .text = &method},
     {"chunk-time", "TIME",
-     "The time that copying a chunk should take. Other commits can wait about as long. Default: "
-     "40ms.",
+     "How long copying a chunk should take. Other commits can wait about as long. Default: 40ms.",
      .duration_us = &chunk_us},
     {"chunk-rows", "N", "Copy this many rows in a chunk, whatever time it takes.",
      .number = &chunk_rows},
@@ -722,27 +720,20 @@ const struct ls_ctl_command ls_ctl_alter_command = {
     .max_arguments = 2,
     .summary = "Change a table without stopping the cluster",
     .description =
-        "CHANGE is what follows the table's name in `ALTER TABLE`. An instant change simply runs. "
-        "For any other, the command takes the first method that gives what a plain `ALTER TABLE` "
-        "gives. `online`: every node changes the table, while writes go on. `copy`: the rows "
-        "are copied into a shadow table, while triggers repeat every write there. `fenced`: every "
-        "node runs the statement, while only writes to this table and to those that foreign keys "
-        "tie to it wait or get error 1213. The options of a copy put that method first. An online "
-        "or fenced change is a plain `ALTER TABLE` wherever the cluster builds its table ahead; "
-        "the JSON then has `built_ahead` true. The command asks no question; `--dry-run` prints "
-        "the "
-        "method and what applications will notice.\n"
-        "\n"
-        "    lockstepctl alter shop.item \"MODIFY price DECIMAL(12,2), ADD INDEX (price)\"\n"
-        "\n"
-        "After Ctrl-C or a crash the table is whole, and the cluster lifts a fence by itself. "
-        "Ctrl-C cancels a plain statement. The same command, on any node, finishes any other "
-        "change. `--cancel` ends both kinds, also another client's statement. Only one run at a "
-        "time works on a table.\n"
-        "\n"
-        "The exit code is 4 if the change was refused beforehand, and 1 if it failed and left the "
-        "table unchanged, as for a value that does not fit. It is also 1 if the nodes differ after "
-        "a plain statement.",
+        "CHANGE is what follows the table's name in `ALTER TABLE`. The command takes the first "
+        "method that gives that statement's result. `instant` and `online` let writes go on, and "
+        "so does `copy`, which fills a shadow table and repeats every write there by triggers. "
+        "With `fenced`, writes to this table and to those that foreign keys tie to it wait or get "
+        "error 1213. The options of a copy put that method first. Where the cluster can build the "
+        "table ahead, an online or fenced change is a plain statement, and the JSON has "
+        "`built_ahead` true. The command asks no question; `--dry-run` prints the method and what "
+        "applications will notice.\n\n"
+        "    lockstepctl alter shop.item \"MODIFY price DECIMAL(12,2), ADD INDEX (price)\"\n\n"
+        "An interruption leaves the table whole, and lifts a fence. Ctrl-C cancels a plain "
+        "statement; for any other change, repeat the command on any node. One run at a time works "
+        "on a table.\n\n"
+        "It exits with 1 if the change failed and left the table as it was, or if the nodes differ "
+        "after a plain statement.",
     .options = options,
     .flags = LS_CTL_CONNECTS | LS_CTL_CHANGES,
     .run = run,

@@ -360,22 +360,18 @@ const struct ls_ctl_command ls_ctl_archive_command = {
     .max_arguments = 1,
     .summary = "Copy the write-set log to the backups as it grows",
     .description =
-        "Runs until it is stopped; `lockstep-archive.service` starts it. It copies committed "
-        "entries once a second to a directory, encrypted if the node has `log.key_file`, and every "
-        "two seconds to "
-        "`s3://` or `file://`. It reads only files. It logs in to post its lag for `status`, and "
-        "goes on if it cannot. " LS_STORE_HELP "\n\n"
+        "`lockstep-archive.service` keeps it running. It copies committed entries once a second to "
+        "a directory, encrypted if the node has `log.key_file`, and every two seconds to `s3://` "
+        "or `file://`. It logs in only to post its lag for `status`, and goes on if it "
+        "cannot. " LS_STORE_HELP "\n\n"
         "Run it on every node, if DIR is a bucket, or is shared and supports `flock`. One archiver "
-        "writes, and "
-        "another continues at the same entry when that node's log stops growing.\n\n"
+        "writes, and another continues at the same entry when that node's log stops growing.\n\n"
         "It waits, and reports why, while DIR has no backup, is missing or is another cluster's, "
-        "or while its disk has "
-        "less than 1 GiB and less than a quarter free. After a gap or a fork it waits for a new "
-        "backup, and then begins a new timeline. It does so at once if the archive's end is "
-        "damaged and the node's log has the newest backup's position. With `--once` a gap, a fork "
-        "or another owner "
-        "gives the exit code "
-        "1, and the JSON has `seqno` and `timeline`.",
+        "or while its disk has less than 1 GiB and less than a quarter free. After a gap or a fork "
+        "it waits for a new backup, and then begins a new timeline. It does so at once if the "
+        "archive's end is damaged and the node's log has the newest backup's position. With "
+        "`--once` it exits with 1 at a gap, a fork or another owner, and the JSON has `seqno` and "
+        "`timeline`.",
     .options = options,
     .flags = LS_CTL_CONNECTS | LS_CTL_UNATTENDED,
     .run = run,

@@ -500,15 +500,12 @@ const struct ls_ctl_command ls_ctl_backup_command = {
     .max_arguments = 1,
     .summary = "Take a backup that restore can continue from",
     .description =
-        "Copies the local node with `mariabackup`. A directory gets a prepared copy; `s3://` and "
-        "`file://` get a compressed stream. It records the position in the log, checksums, and the "
-        "server's settings and time zone. Run it as root on a `Synced` "
-        "node. A backup that fails is "
-        "removed. Another cluster's archive, or a missing one, gives the exit code "
-        "4. " LS_STORE_HELP "\n\n"
+        "Copies the local node with `mariabackup`: prepared for a directory, and as a compressed "
+        "stream otherwise. Run it as root on a `Synced` node. A backup that fails is removed. It "
+        "refuses a missing archive, or another cluster's. " LS_STORE_HELP "\n\n"
         "`mariabackup` logs in with this command's account. Of the `[mariabackup]` group it gets "
-        "the options that only tune it, such as `parallel` and `use-memory`; one that would change "
-        "the copy is ignored with a warning.\n\n"
+        "only tuning options, such as `parallel` and `use-memory`; one that would change the copy "
+        "gets a warning.\n\n"
         "The JSON has `name`, `seqno`, `bytes`, `stored` (bytes in the archive) and `base` (the "
         "backup below an incremental one).",
     .options = options,

@@ -89,7 +89,7 @@ static enum ls_ctl_exit run_list(const struct ls_ctl_list *arguments)
 }
 
 static const struct ls_ctl_option list_options[] = {
-    {"thorough", NULL, "In a bucket, look for every object instead of using the index.",
+    {"thorough", NULL, "In a bucket, look for every object, ignoring the index.",
      .flag = &thorough},
     LS_SOURCE_KEY_OPTION,
     LS_BUCKET_OPTIONS,
@@ -104,13 +104,11 @@ const struct ls_ctl_command ls_ctl_backup_list_command = {
     .description =
         "Lists each backup with the end of the archived log that continues it. It reads little; "
         "`restore --dry-run` checks every byte. " LS_STORE_HELP "\n\n"
-        "The exit code is 1 unless the newest backup is whole and an unbroken log continues it. "
-        "The JSON has `owner` (a cluster state UUID), `keep_for` (seconds, or null) and "
-        "`backups`, each with `name`, `node`, `bytes`, `stored`, `base`, `objects_missing`, "
-        "`objects_checked`, "
-        "`seqno`, `time`, `suspect` (it may have "
-        "lost commits) and `reaches` (`timeline`, "
-        "`seqno`, `time`, `segment_missing`, `damaged`).",
+        "It exits with 1 unless the newest backup is whole and an unbroken log continues it. The "
+        "JSON has `owner` (a cluster state UUID), `keep_for` (seconds, or null) and `backups`, "
+        "each with `name`, `node`, `bytes`, `stored`, `base`, `objects_missing`, "
+        "`objects_checked`, `seqno`, `time`, `suspect` (it may have lost commits) and `reaches` "
+        "(`timeline`, `seqno`, `time`, `segment_missing`, `damaged`).",
     .options = list_options,
     .run = run_list,
 };

@@ -320,11 +320,11 @@ static enum ls_ctl_exit run_prune(const struct ls_ctl_list *arguments)
 }
 
 static const struct ls_ctl_option prune_options[] = {
-    {"keep", "N", "The number of newest backups that stay. Default: 2, or 1 with `--keep-for`.",
+    {"keep", "N", "How many newest backups stay. Default: 2, or 1 with `--keep-for`.",
      .number = &opt.keep},
     {"keep-for", "TIME",
-     "Also keep what a restore to any moment of this last period needs, such as `14d`. Below a day "
-     "it needs the unit `h`, `min` or `s`. Default without `--keep`: the archive's retention.",
+     "Also keep every moment of this last period restorable. Below a day it needs the unit `h`, "
+     "`min` or `s`. Default without `--keep`: the archive's retention.",
      .text = &opt.keep_for},
     LS_SOURCE_KEY_OPTION,
     LS_BUCKET_OPTIONS,
@@ -336,13 +336,12 @@ const struct ls_ctl_command ls_ctl_backup_prune_command = {
     .arguments = "[DIR]",
     .max_arguments = 1,
     .summary = "Remove old backups, and the log that only they need",
-    .description =
-        "An incremental backup keeps those below it. Unfinished backups are removed too; in a "
-        "bucket, once they began before all that stay, or a day before the newest. One whose "
-        "`backup.json` is damaged does not count, "
-        "and stays with the whole log until it is older than those that are kept. The archiver can "
-        "keep running. A node of another cluster than the archive's gets the exit code "
-        "4. " LS_STORE_HELP "\n\nThe JSON has the removed `backups` and `log_bytes`.",
+    .description = "An incremental backup keeps those below it. Unfinished backups are removed "
+                   "too; in a bucket, once they began before all that stay, or a day before the "
+                   "newest. One whose `backup.json` is damaged does not count, and stays with the "
+                   "whole log until it is older than those that are kept. The archiver can keep "
+                   "running. The command refuses another cluster's archive. " LS_STORE_HELP
+                   "\n\nThe JSON has the removed `backups` and `log_bytes`.",
     .options = prune_options,
     .flags = LS_CTL_CHANGES,
     .run = run_prune,

@@ -474,15 +474,13 @@ const struct ls_ctl_command ls_ctl_backup_run_command = {
     .summary = "Take, test and prune backups as far as that is due",
     .description =
         "`lockstep-backup.timer` runs it every five minutes on each node. It follows the options "
-        "that `backup setup` has written, and does nothing while nothing is due or another node is "
-        "at work. Each run reads back what the archive could restore, for `status`. It refuses an "
-        "archive that is missing or another cluster's.\n\n"
+        "of `backup setup`, and does nothing while another node is at work. Each run reads back "
+        "what the archive could restore, for `status`. It refuses a missing archive, or another "
+        "cluster's.\n\n"
         "Voters leave the work to a replica for 10 minutes, and the writer to any other node for "
-        "15. A backup that has failed is "
-        "repeated after an hour, and sooner by another node. Old backups are pruned after a new "
-        "one, "
-        "unless the last test has failed.\n\n"
-        "The JSON has `backup`, `test` and `prune`, as far as they ran, each as from its command.",
+        "15. A failed backup is repeated after an hour, and sooner by another node. Old backups "
+        "are pruned after a new one, unless the last test has failed.\n\n"
+        "The JSON has the results of the `backup`, `test` and `prune` that ran.",
     .flags = LS_CTL_CONNECTS,
     .run = run,
 };

@@ -569,7 +569,7 @@ static const struct ls_ctl_option options[] = {
     {"take-over", NULL,
      "Make this cluster the owner of another cluster's archive, as after a restore.",
      .flag = &opt.take_over},
-    {"new-archive", NULL, "Begin an archive although the cluster has one, as to move to another.",
+    {"new-archive", NULL, "Begin an archive although the cluster has one.",
      .flag = &opt.new_archive},
     {"accept-gaps", NULL, "End the warning about moments that the archive can no longer restore.",
      .flag = &opt.accept_gaps},
@@ -586,13 +586,13 @@ const struct ls_ctl_command ls_ctl_backup_setup_command = {
     .summary = "Turn on the archive, and regular backups, tests and pruning",
     .description =
         "Tries the archive, writes these options into the `[lockstepctl]` group of an option file, "
-        "starts `" ARCHIVER "` and `" TIMER "`, and takes the first backup unless this node is the "
-        "writer. Run it as root on each node. When it is repeated, it keeps the options that it is "
-        "not given. DIR is a directory, `s3://BUCKET/PREFIX` or `file:///PATH`.\n\n"
+        "starts `" ARCHIVER "` and `" TIMER
+        "`, and takes the first backup unless this node is the writer. Run it as root on each "
+        "node. A later run keeps the options that it is not given. DIR is a directory, "
+        "`s3://BUCKET/PREFIX` or `file:///PATH`.\n\n"
         "If `--archive-key-file` is missing and the archive is new, it creates that file. A file "
-        "that "
-        "the server's user cannot read is copied to `" SECRETS_DIR "`.\n\n"
-        "The JSON has `archive`, `option_file` and `backup`, as from that command.",
+        "that the server's user cannot read is copied to `" SECRETS_DIR "`.\n\n"
+        "The JSON has `archive`, `option_file` and that command's `backup`.",
     .options = options,
     .flags = LS_CTL_CONNECTS | LS_CTL_CHANGES,
     .run = run,

@@ -352,8 +352,7 @@ static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
 static const struct ls_ctl_option options[] = {
     {"wait", "TIME", "How long the archive may take to reach that seqno. Default: 60s.",
      .duration_us = &wait_us},
-    {"max-pause", "TIME",
-     "How long a busy node's commits may be held to start the snapshot. Default: 1s.",
+    {"max-pause", "TIME", "The longest pause of commits for the snapshot. Default: 1s.",
      .duration_us = &max_pause_us},
     LS_REBUILD_OPTIONS,
     {0},
@@ -365,13 +364,12 @@ const struct ls_ctl_command ls_ctl_backup_test_command = {
     .max_arguments = 1,
     .summary = "Prove that a backup and the archive restore the cluster",
     .description =
-        "Reads one node's definitions, and a checksum of each InnoDB table, in a snapshot at a "
-        "known seqno. Then it restores to that seqno in a temporary directory, and compares. The "
-        "system databases are left out. " LS_STORE_HELP "\n\n"
-        "The exit code is 1 if the two differ, the restore fails or the newest backup is damaged, "
-        "and 3 if the node cannot be read. The JSON has `passed`, `backup`, `seqno`, "
-        "`transactions`, `tables`, `rows` and `differences` (`object`, `problem`, `cluster`, "
-        "`restore`).",
+        "Reads one node's definitions and InnoDB tables' checksums at a known seqno, and compares "
+        "them with a temporary restore to that seqno. The system databases are left "
+        "out. " LS_STORE_HELP "\n\n"
+        "It exits with 1 if the two differ, the restore fails or the newest backup is damaged. The "
+        "JSON has `passed`, `backup`, `seqno`, `transactions`, `tables`, `rows` and `differences` "
+        "(`object`, `problem`, `cluster`, `restore`).",
     .options = options,
     .flags = LS_CTL_CONNECTS,
     .run = run,

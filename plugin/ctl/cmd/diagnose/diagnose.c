@@ -12,8 +12,7 @@
 static const char *report;
 
 static const struct ls_ctl_option options[] = {
-    {"report", "FILE", "Also write an archive for a bug report to this new `.tar.gz` file.",
-     .text = &report},
+    {"report", "FILE", "Also write a bug report to this new `.tar.gz` file.", .text = &report},
     {0}};
 
 static void add_wait(json_t *waits, const char *head, const char *text)
@@ -179,15 +178,13 @@ const struct ls_ctl_command ls_ctl_diagnose_command = {
     .summary = "Say why the cluster is slow now, or write a bug report",
     .description =
         "Names the connections whose row locks or metadata locks others wait for, on any node. The "
-        "oldest comes first, with its account, age, waiters and the `KILL`. Then it shows at which "
-        "step commits spend their time, from half a second of samples. Statements are shown "
-        "without "
+        "oldest comes first, with its account, age, waiters and the `KILL`. Then it shows where "
+        "commits spend their time, from half a second of samples. Statements are shown without "
         "their literals.\n\n"
-        "It needs the `PROCESS` privilege, and `SUPER` for the logs of a report. On a node's own "
-        "machine, root gets an answer even if the server has no connection left.\n\n"
-        "The exit code is 1 if a blocker is 2 s old, a node reports a wait, or a node could not be "
-        "asked. With `--report` it is 0 once the file is written. The JSON has `blockers` and "
-        "`nodes`.",
+        "It needs `PROCESS`, and `SUPER` for a report's logs. Root on a node gets an answer even "
+        "if the server has no connection left.\n\n"
+        "It exits with 1 if a blocker is 2 s old, or a node reports a wait or could not be asked, "
+        "unless it has written a `--report`. The JSON has `blockers` and `nodes`.",
     .options = options,
     .flags = LS_CTL_CONNECTS,
     .run = run,

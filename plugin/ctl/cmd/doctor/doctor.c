@@ -15,12 +15,12 @@ static const char *key_table;
 static int64_t timeout_us = 60000000;
 
 static const struct ls_ctl_option options[] = {
-    {"ignore", "CHECK", "Leave out this check. May be repeated.", .list = &ignored},
+    {"ignore", "CHECK", "Leave out this check.", .list = &ignored},
     {"key-sql", "DB.TABLE",
-     "In place of the checks, print the statements that give this table a numbered primary key, "
-     "with the same numbers on all nodes.",
+     "In place of the checks, print the statements that give this table a primary key, numbered "
+     "alike on all nodes.",
      .text = &key_table},
-    {"timeout", "TIME", "Limit for a query that reads all table definitions. Default: 60s.",
+    {"timeout", "TIME", "Limit for reading all table definitions. Default: 60s.",
      .duration_us = &timeout_us},
     {0}};
 
@@ -177,14 +177,10 @@ static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
 const struct ls_ctl_command ls_ctl_doctor_command = {
     .name = "doctor",
     .summary = "Find settings and tables that lose data or speed, each with its fix",
-    .description =
-        "Checks every node of a Lockstep or Galera cluster, and changes nothing. It looks at "
-        "settings, differences between the nodes, tables without a primary key or not in InnoDB, "
-        "sequences, events, "
-        "round trips, the sync time and reach of the write-set log, TLS and certificates, and "
-        "server features that Lockstep did not find.\n\n"
-        "To see all tables, the account needs `REFERENCES` or `SELECT` on `*.*`. Exits with 1 if "
-        "there is an error or a warning; notes do not count.",
+    .description = "Checks every node of a Lockstep or Galera cluster, and changes nothing. It "
+                   "looks at settings, tables, sequences, events, round trips, the write-set log, "
+                   "TLS and the server's internals. To see all tables, the account needs "
+                   "`REFERENCES` or `SELECT` on `*.*`. It exits with 1 on an error or a warning.",
     .options = options,
     .flags = LS_CTL_CONNECTS,
     .run = run,

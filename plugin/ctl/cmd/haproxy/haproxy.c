@@ -24,22 +24,20 @@ static const struct ls_ctl_option options[] = {
     {"write-port", "PORT", "The proxy's port for writes. Default: 3306.", .number = &write_port},
     {"read-port", "PORT", "Its port for reads. Default: 3307.", .number = &read_port},
     {"stats-port", "PORT", "The port of its status page. Default: 8404.", .number = &stats_port},
-    {"health-port", "PORT",
-     "The port of the nodes' health endpoints. Default: the one that each reports, or else 9200.",
+    {"health-port", "PORT", "The nodes' health port. Default: what each reports, or else 9200.",
      .number = &health_port},
     {"distribution", "NAME",
-     "Whose user, chroot and log the proxy keeps: `debian`, `rhel`, or `none` for one that is not "
-     "started as root, as in a container. Default: that of this machine.",
+     "Whose user, chroot and log the proxy keeps: `debian`, `rhel`, or `none` if it is not started "
+     "as root, as in a container. Default: this machine's.",
      .text = &distribution},
     {"proxy-protocol", NULL,
-     "Tell the nodes each client's address, so that accounts can be bound to it. The nodes need "
-     "the "
-     "proxies' addresses in `proxy_protocol_networks`.",
+     "Tell the nodes each client's address, for accounts that are bound to it. They need the "
+     "proxies in `proxy_protocol_networks`.",
      .flag = &proxy_protocol},
     {"runtime", NULL,
-     "Print commands for the admin socket of a running proxy instead. They add the nodes that it "
-     "lacks and correct addresses, and close no session. Pipe them there, because the command "
-     "pauses while the proxy checks new nodes. Needs HAProxy 2.6.",
+     "Print commands for a running proxy's admin socket instead. They add nodes and correct "
+     "addresses, and close no session. Pipe them there, because the command pauses while the proxy "
+     "checks new nodes. Needs HAProxy 2.6.",
      .flag = &at_runtime},
     {0}};
 
@@ -249,13 +247,13 @@ const struct ls_ctl_command ls_ctl_haproxy_command = {
     .max_arguments = SIZE_MAX,
     .summary = "Print the HAProxy configuration for this cluster",
     .description =
-        "Prints a whole `haproxy.cfg`, which sends writes to the writer and reads to the other "
-        "nodes. It lists every member with data, also one that is missing. Run it on any node, "
-        "and again after `join`, `remove` or `move`.\n\n"
-        "With arguments it lists those nodes, and connects to none. Use that if the proxy reaches "
-        "the nodes at other addresses than they announce.\n\n"
-        "It needs no privilege. The exit code is 4 without quorum, or if a node does not accept "
-        "the PROXY protocol. The JSON has `configuration`, or the two parts of the `commands`.",
+        "This `haproxy.cfg` sends writes to the writer and reads to the other nodes. It lists "
+        "every data node, also a missing one. Run it on any node, and again after `join`, `remove` "
+        "or `move`.\n\n"
+        "If the proxy reaches the nodes at other addresses than they announce, give those as "
+        "arguments. The command then connects to none.\n\n"
+        "It needs no privilege, and refuses without quorum, or if a node does not accept the PROXY "
+        "protocol. The JSON has `configuration`, or the two parts of the `commands`.",
     .options = options,
     .flags = LS_CTL_CONNECTS,
     .run = run,

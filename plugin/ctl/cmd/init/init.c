@@ -300,16 +300,14 @@ const struct ls_ctl_command ls_ctl_init_command = {
     .description =
         "Creates a CA and this node's certificate, writes `62-lockstep-node.cnf` beside MariaDB's "
         "other option files, restarts the server as a cluster of one node, and creates the admin "
-        "login. The server keeps its databases. Run it as root; then add nodes with `invite`.\n\n"
-        "Before it stops the server, it has `mariadbd` confirm that it reads the new file and that "
-        "no other one overrides it. It also prints what `doctor` would find in the schema, with "
-        "the "
-        "fixes. On a terminal it then asks whether to go on.\n\n"
-        "On data that `restore` has just made, it first takes the former cluster's settings out of "
-        "the option files.\n\n"
-        "After an interruption, repeat it. On a node of that cluster it changes nothing and never "
-        "bootstraps again; it then exits with 1 unless the node is `Synced`. It exits with 4 if "
-        "the server belongs to another cluster, or if a cluster still dials this machine.",
+        "login. The server keeps its databases. Run it as root, and then `invite` nodes.\n\n"
+        "It first checks that `mariadbd` reads the new file, and that no other overrides it. It "
+        "prints what `doctor` would find in the schema, and on a terminal asks whether to go "
+        "on.\n\n"
+        "After a `restore`, it takes the former cluster's settings out of the option files.\n\n"
+        "After an interruption, repeat it. On a node of that cluster it changes nothing, and exits "
+        "with 1 unless the node is `Synced`. It refuses a server of another cluster, and a machine "
+        "that a cluster still dials.",
     .options = ls_setup_option_table,
     .flags = LS_CTL_CONNECTS | LS_CTL_CHANGES,
     .run = run,

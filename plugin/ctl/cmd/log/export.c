@@ -202,19 +202,16 @@ const struct ls_ctl_command ls_ctl_log_export_command = {
     .min_arguments = 1,
     .max_arguments = 1,
     .summary = "Write transactions as a binary log for mariadb-binlog",
-    .description =
-        "Writes the transactions that `log` lists to a new file. The same seqnos give the same "
-        "bytes on every node. The sequence number of each GTID is the seqno. The file is not "
-        "encrypted and has passwords in clear, so only its owner may read it. After an error it is "
-        "removed.\n\n"
-        "DDL that failed is left out, with a warning. Below cluster format 4 the log lacks the "
-        "errors that nodes ignore "
-        "(`wsrep_ignore_apply_errors`). Such a statement is exported, and fails again in a "
-        "replay.\n\n"
-        "A node with `wsrep_gtid_mode=ON` refuses to set the GTIDs of any binary log, with error "
-        "1231 for `server_id`. To replay the file there, pass the output of mariadb-binlog through "
-        "`grep -aEv '^/.M?!100001 SET @@session'`.\n\n"
-        "The JSON has `transactions`, `first_seqno`, `last_seqno` and `bytes`.",
+    .description = "The new file gets what `log` lists. The same seqnos give the same bytes on "
+                   "every node, and are the GTIDs' sequence numbers. The file has rows and "
+                   "passwords in clear, so only its owner may read it. An error removes it.\n\n"
+                   "DDL that failed is left out, with a warning. Below cluster format 4 the log "
+                   "lacks the errors that `wsrep_ignore_apply_errors` hides, so such a statement "
+                   "is exported and fails in a replay.\n\n"
+                   "A node with `wsrep_gtid_mode=ON` refuses the GTIDs of any binary log, with "
+                   "error 1231 for `server_id`. For it, pass the output of mariadb-binlog through "
+                   "`grep -aEv '^/.M?!100001 SET @@session'`.\n\n"
+                   "The JSON has `transactions`, `first_seqno`, `last_seqno` and `bytes`.",
     .options = options,
     .flags = LS_CTL_CONNECTS,
     .run = run,

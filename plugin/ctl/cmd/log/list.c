@@ -141,8 +141,7 @@ static enum ls_ctl_exit run_show(const struct ls_ctl_list *arguments)
 
 #define TABLE_OPTION                                                                               \
     {                                                                                              \
-        "table", "DB.TABLE", "Only this table; also `TABLE` or `DB.*`. May be repeated.",          \
-            .list = &opt.tables                                                                    \
+        "table", "DB.TABLE", "Only this table; also `TABLE` or `DB.*`.", .list = &opt.tables       \
     }
 
 static const struct ls_ctl_option log_options[] = {
@@ -151,12 +150,11 @@ static const struct ls_ctl_option log_options[] = {
     {"min-rows", "N", "Only transactions that change so many rows.", .number = &opt.min_rows},
     {"rows", NULL, "Print the rows too, as `log show` does.", .flag = &opt.rows},
     {"failed", NULL,
-     "Also list DDL that ended with an error. It can have taken effect in part, as a `DROP TABLE` "
-     "of several tables does.",
+     "Also list DDL that failed. It can have taken effect in part, as a `DROP TABLE` of several "
+     "tables does.",
      .flag = &opt.failed},
     {"unconfirmed", NULL,
-     "Also list the write-sets at the end of a stopped node's log that it has not certified, and "
-     "DDL whose outcome it lacks, as "
+     "Also list a stopped node's uncertified write-sets, and DDL whose outcome it lacks, as "
      "uncertain. After a power cut, clients may have seen them commit.",
      .flag = &opt.unconfirmed},
     {"follow", NULL, "Wait for new transactions.", .flag = &opt.follow, .letter = 'f'},
@@ -169,21 +167,19 @@ const struct ls_ctl_command ls_ctl_log_command = {
     .name = "log",
     .summary = "List the committed transactions in the write-set log",
     .description =
-        "Prints the seqno, time, origin node, tables, numbers of rows and statements of each "
-        "transaction. It reads the files of a running or stopped node, or an archive, and so needs "
-        "the rights of root or the server's user. It takes no lock. A streaming transaction "
-        "appears once, at its commit, and an online or fenced `alter` as its `ALTER TABLE`, at its "
-        "end. A statement ends at the first quote after a word like "
-        "`IDENTIFIED` or `PASSWORD`; an `UPDATE` goes on with its `WHERE`.\n\n" LS_MOMENT_HELP
-        "\n\n"
+        "Prints each one's seqno, time, origin, tables, row counts and statements. It reads the "
+        "files of a running or stopped node or an archive, as root or the server's user, and takes "
+        "no lock. A streaming transaction appears once, at its commit, and an online or fenced "
+        "`alter` as its `ALTER TABLE`, at its end. A statement ends at the first quote after a "
+        "word like `IDENTIFIED` or `PASSWORD`; an `UPDATE` goes on with its "
+        "`WHERE`.\n\n" LS_MOMENT_HELP "\n\n"
         "`--json` prints one line for each transaction, with `seqno`, `time`, `unix_time`, "
         "`cluster_uuid`, `node`, `ddl`, `failed`, `uncertain`, `rows`, `tables` (`schema`, "
-        "`table`, `inserted`, "
-        "`updated`, `deleted`), `statement_count` and the first 100 `statements`. With `--follow` "
-        "this is a change feed, about a second behind. Resume it on any node with `--seqno N-`; it "
-        "fails if that log does not reach back to N.\n\n"
-        "The exit code is 1 if the log ends before the last seqno asked for, or before the outcome "
-        "of a DDL statement.",
+        "`table`, `inserted`, `updated`, `deleted`), `statement_count` and the first 100 "
+        "`statements`. With `--follow` this is a change feed, about a second behind. Resume it on "
+        "any node with `--seqno N-`; it fails if that log does not reach back to N.\n\n"
+        "It exits with 1 if the log ends before the last seqno asked for, or before the outcome of "
+        "a DDL statement.",
     .options = log_options,
     .flags = LS_CTL_CONNECTS,
     .run = run_log,
@@ -199,14 +195,14 @@ const struct ls_ctl_command ls_ctl_log_show_command = {
     .max_arguments = 1,
     .summary = "Print a transaction's rows before and after",
     .description =
-        "The log has no column names, so they come from the server that the connection options "
-        "name. Without one, or if the table was altered since, the columns are numbered, and a "
-        "negative integer is followed by its unsigned value. A `TIMESTAMP` is in UTC, a `SET` is "
-        "its number, and text that is neither ASCII nor Unicode is hexadecimal. Numbered columns "
-        "of text, `INET4`, `INET6` and `UUID` show their stored bytes.\n\n"
+        "The log has no column names, so they come from the server. Without one, or if the table "
+        "was altered since, the columns are numbered, and a negative integer is followed by its "
+        "unsigned value. A `TIMESTAMP` is in UTC, a `SET` is its number, and text that is neither "
+        "ASCII nor Unicode is hexadecimal. Numbered columns of text, `INET4`, `INET6` and `UUID` "
+        "show their stored bytes.\n\n"
         "`--json` prints the line of `log`, then one for each row, with `seqno`, `change`, "
         "`schema`, `table`, `before` and `after`. A value is null, an integer, a string or "
-        "`{\"hex\": ...}`. The exit code is 1 if the seqno commits nothing.",
+        "`{\"hex\": ...}`. It exits with 1 if the seqno commits nothing.",
     .options = show_options,
     .flags = LS_CTL_CONNECTS,
     .run = run_show,

@@ -13,14 +13,12 @@ extern struct ls_range_choice ls_range_choice;
 
 #define LS_RANGE_OPTIONS                                                                           \
     {"since", "TIME",                                                                              \
-     "Begin with the first transaction of this time or later. A time of day that is still to "     \
-     "come is yesterday's.",                                                                       \
+     "Begin with the first transaction of this time or later. A future time of day means "         \
+     "yesterday.",                                                                                 \
      .text = &ls_range_choice.since},                                                              \
         {"until", "TIME", "End before the first transaction of a later time.",                     \
          .text = &ls_range_choice.until},                                                          \
-        {"discarded", NULL,                                                                        \
-         "In place of the committed transactions, those that a vote has discarded because most "   \
-         "nodes could not apply them.",                                                            \
+        {"discarded", NULL, "Take the transactions that a vote has discarded instead.",            \
          .flag = &ls_range_choice.discarded},                                                      \
     {                                                                                              \
         "seqno", "RANGE", "Only these seqnos: `N`, `FIRST-LAST` or `FIRST-`.",                     \

@@ -9,11 +9,11 @@
 static const char *other_engines;
 
 static const struct ls_ctl_option options[] = {
-    {"to", "PROVIDER", "`lockstep` or `galera`. Default: the one that the cluster does not run.",
+    {"to", "PROVIDER", "`lockstep` or `galera`. Default: the one not in use.",
      .text = &ls_migrate_to},
     {"other-engines", "VALUE",
-     "The value of `cluster.other_engines` that you will set after the switch. Without it, a table "
-     "outside InnoDB is a blocker.",
+     "The `cluster.other_engines` that you will set after the switch. Without it, a table outside "
+     "InnoDB is a blocker.",
      .text = &other_engines},
     {0}};
 
@@ -125,13 +125,10 @@ const struct ls_ctl_command ls_ctl_migrate_check_command = {
     .name = "migrate check",
     .summary = "Show what a switch between Galera and Lockstep would change",
     .description =
-        "Reads the settings of every node and the schema, and lists what prevents the switch, what "
-        "needs attention, and what will behave differently. Towards Lockstep it times a "
-        "sync of the local data disk and a round trip, and says what commits and causal "
-        "reads will cost. Then it lists the steps that "
-        "`migrate fence` will print. It changes nothing. The exit "
-        "code is 1 if there is a blocker.\n\n"
-        "The further steps are `migrate fence`, `migrate switch` and `migrate verify`.",
+        "Reads every node's settings and the schema, and lists blockers, warnings and what will "
+        "behave differently. Towards Lockstep it times a local sync and a round trip, and says "
+        "what commits and causal reads will cost. It also previews the steps of `migrate fence`, "
+        "which comes next. It changes nothing, and exits with 1 on a blocker.",
     .options = options,
     .flags = LS_CTL_CONNECTS,
     .run = run,

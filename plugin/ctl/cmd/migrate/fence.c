@@ -28,7 +28,7 @@ static int64_t timeout_us = 120000000;
 
 #define TIMEOUT_OPTION                                                                             \
     {                                                                                              \
-        "timeout", "TIME", "How long to wait for the nodes in each phase. Default: 2m.",           \
+        "timeout", "TIME", "How long each phase may take. Default: 2m.",                           \
             .duration_us = &timeout_us                                                             \
     }
 
@@ -413,13 +413,13 @@ const struct ls_ctl_command ls_ctl_migrate_fence_command = {
     .name = "migrate fence",
     .summary = "Stop all writes, bring the nodes to one position, and list the next steps",
     .description =
-        "Sets `wsrep_reject_queries` on every node, waits until all have the same seqno, "
-        "and isolates them, so that they keep it while they are stopped. Then it prints "
-        "what to run on which node. An open streaming transaction is rolled back by "
-        "closing all client connections. The outage begins with this command.\n\n"
+        "Sets `wsrep_reject_queries` on every node, waits until all have the same seqno, and "
+        "isolates them, so that they keep it while they are stopped. To roll back an open "
+        "streaming transaction, it closes all client connections. The outage begins with this "
+        "command.\n\n"
         "A fenced Lockstep node refuses to start until `migrate switch` has run on it.\n\n"
-        "It can be repeated after an interruption. The account needs `SUPER`, `RELOAD`, and "
-        "`SELECT` on `mysql.wsrep_streaming_log`.",
+        "After an interruption, repeat it. The account needs `SUPER`, `RELOAD`, and `SELECT` on "
+        "`mysql.wsrep_streaming_log`.",
     .options = fence_options,
     .flags = LS_CTL_CONNECTS | LS_CTL_CHANGES,
     .run = run_fence,

@@ -216,13 +216,11 @@ const struct ls_ctl_command ls_ctl_migrate_health_command = {
     .min_arguments = 1,
     .max_arguments = SIZE_MAX,
     .summary = "Keep the health checks of this node working under Galera",
-    .description =
-        "Run it as root, as `migrate fence --to galera` prints it. It writes the settings into the "
-        "configuration of `lockstep-health`, and enables that service. If the daemon's password "
-        "file does not exist, it creates that file, and an account without privileges.\n\n"
-        "It takes `writer-after`, and the daemon's settings that the status plugin has too, such "
-        "as "
-        "`port`. It can be repeated.",
+    .description = "Run it as root, as `migrate fence --to galera` prints it. It configures and "
+                   "enables `lockstep-health`. If the daemon has no password file, it creates one, "
+                   "and an account without privileges.\n\n"
+                   "It takes `writer-after`, and the daemon's settings that the status plugin has "
+                   "too, such as `port`. It can be repeated.",
     .options = options,
     .flags = LS_CTL_CONNECTS | LS_CTL_CHANGES,
     .run = run,

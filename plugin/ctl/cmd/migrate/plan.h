@@ -24,7 +24,7 @@ struct ls_migrate_plan {
 extern const char *ls_migrate_to, *ls_migrate_state_path;
 #define LS_MIGRATE_STATE_OPTION                                                                    \
     {                                                                                              \
-        "state", "FILE", "The state file of this migration. Default: `~/.lockstep-migrate.json`.", \
+        "state", "FILE", "The migration's state file. Default: `~/.lockstep-migrate.json`.",       \
             .text = &ls_migrate_state_path                                                         \
     }
 

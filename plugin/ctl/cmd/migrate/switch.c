@@ -40,20 +40,18 @@ static const struct ls_ctl_option options[] = {
      "without, check that it stopped last.",
      .flag = &bootstrap},
     {"rebuild", NULL,
-     "Discard this node's position, so that it receives an SST from the switched cluster. Commits "
-     "that only this node has are lost.",
+     "Discard this node's position, so that it receives an SST. Commits that only this node has "
+     "are lost.",
      .flag = &rebuild},
     {"tune", "WAY",
-     "Towards Lockstep, also write the setting that saves a sync in each commit. `safe`: "
-     "`innodb_flush_log_at_trx_commit=0`, which loses no commit. "
-     "`galera`: `cluster.guarantees=galera`, for Galera's guarantees at its speed. Use the same on "
-     "every node.",
+     "Towards Lockstep, also write the setting that saves a sync in each commit. `safe` is "
+     "`innodb_flush_log_at_trx_commit=0`, which loses no commit, and `galera` is "
+     "`cluster.guarantees=galera`. Use the same on every node.",
      .text = &tune_text},
     {"provider", "FILE",
      "The provider's library. Default: `" LOCKSTEP_LIBRARY "` or `" GALERA_LIBRARY "`.",
      .text = &library},
-    {"datadir", "DIR", "The data directory. Default: from the option files, else the server's own.",
-     .text = &datadir},
+    {"datadir", "DIR", "The data directory. Default: the server's.", .text = &datadir},
     {0}};
 
 struct job {
@@ -492,12 +490,10 @@ const struct ls_ctl_command ls_ctl_migrate_switch_command = {
         "Run it as root on each node, after a clean shutdown. It checks the position in "
         "`grastate.dat`, removes the write-set log and `galera.cache`, and changes "
         "`wsrep_provider` in the option files. Towards Lockstep it loads the status plugin. "
-        "Towards "
-        "Galera it removes that plugin, its settings and Lockstep's own options, and sets "
+        "Towards Galera it removes that plugin, its settings and Lockstep's own options, and sets "
         "`innodb_flush_log_at_trx_commit=1`. Old lines stay as comments.\n\n"
         "A node that went past its fence loses its position, and receives an SST.\n\n"
-        "It can be repeated, also towards the provider that the node came from. That lifts the "
-        "fence on this node.",
+        "It can be repeated, also towards the former provider, which lifts this node's fence.",
     .options = options,
     .flags = LS_CTL_CHANGES,
     .run = run,

@@ -19,8 +19,7 @@ static bool skip_health;
 
 static const struct ls_ctl_option options[] = {
     LS_MIGRATE_STATE_OPTION,
-    {"timeout", "TIME", "Give up after this time, with exit code 1. Default: 10m.",
-     .duration_us = &timeout_us},
+    {"timeout", "TIME", "Give up after this time. Default: 10m.", .duration_us = &timeout_us},
     {"skip-health", NULL, "Do not wait for the health endpoints.", .flag = &skip_health},
     {0}};
 
@@ -258,14 +257,13 @@ static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
 const struct ls_ctl_command ls_ctl_migrate_verify_command = {
     .name = "migrate verify",
     .summary = "Wait for the switched cluster, check it, and report the length of the outage",
-    .description =
-        "Waits until every fenced node runs the new provider, is `Synced`, continues the "
-        "fenced position and has applied a new commit. That commit is a `DROP DATABASE IF "
-        "EXISTS` of a random name, so the account needs `DROP`. It names the nodes that have "
-        "received an SST. It compares no rows: `lockstepctl verify` does. Towards Galera it also "
-        "waits until the nodes' health endpoints answer, and name one writer.\n\n"
-        "Start it right after `migrate fence`: it then measures the time from the fence to "
-        "the first commit. Started later, it reports an upper bound. It can be repeated.",
+    .description = "Waits until every fenced node runs the new provider, is `Synced`, continues "
+                   "the fenced position and has applied a `DROP DATABASE IF EXISTS` of a random "
+                   "name, for which the account needs `DROP`. It names the nodes that have "
+                   "received an SST, and compares no rows. Towards Galera it also waits until the "
+                   "nodes' health endpoints answer, and name one writer.\n\n"
+                   "Started right after `migrate fence`, it measures the time from the fence to "
+                   "the first commit; started later, an upper bound. It can be repeated.",
     .options = options,
     .flags = LS_CTL_CONNECTS,
     .run = run,

@@ -29,21 +29,20 @@ static const char *datadir, *start_command;
 static bool force, keep_commits, without_arbitrator;
 
 static const struct ls_ctl_option options[] = {
-    {"datadir", "DIR", "The data directory of a stopped node. Default: from the option files.",
+    {"datadir", "DIR", "A stopped node's data directory. Default: from the option files.",
      .text = &datadir},
     {"start-command", "COMMAND",
      "The shell command that starts the server with `--wsrep-new-cluster`. Default: "
-     "`galera_new_cluster`, or in a container `lockstep-service bootstrap`. If it is empty, the "
-     "node is only marked as safe to bootstrap.",
+     "`galera_new_cluster`, or in a container `lockstep-service bootstrap`. An empty one only "
+     "marks the node as safe to bootstrap.",
      .text = &start_command},
     {"keep-commits", NULL,
-     "Where `grastate.dat` is missing or names no or another cluster, continue the cluster of the "
-     "write-set log, and apply the commits that only the log has. Not for a node that was "
-     "inconsistent or restored from a backup.",
+     "Where `grastate.dat` is missing or names no or another cluster, continue the write-set log's "
+     "cluster, with all of the log's commits. Not for a node that was inconsistent or restored "
+     "from a backup.",
      .flag = &keep_commits},
     {"without-arbitrator", NULL,
-     "The arbitrator is gone for good: go on although it does not answer. The commits that only it "
-     "has are lost.",
+     "Go on without an arbitrator that is gone for good. The commits that only it has are lost.",
      .flag = &without_arbitrator},
     {"force", NULL,
      "Go on although another survivor has newer data, the survivors have a quorum, or this node "
@@ -551,28 +550,21 @@ const struct ls_ctl_command ls_ctl_recover_command = {
     .summary = "Continue the cluster from a survivor after quorum is lost for good",
     .description =
         "Shows what each survivor has and what would be lost, then asks. It compares this node, "
-        "every "
-        "member that it reaches by SQL, and the stopped survivors whose `position --json` is given "
-        "as a file:\n\n"
+        "every member that it reaches by SQL, and the stopped survivors whose `position --json` is "
+        "given as a file:\n\n"
         "    lockstepctl recover <(ssh -n db2 lockstepctl position --json)\n\n"
         "If this node takes SQL, it sets `pc.bootstrap` on the running survivor with the newest "
-        "data, "
-        "which needs the `SUPER` privilege. If this node is stopped, it marks `grastate.dat` and "
-        "starts "
-        "the server; in a container it first stops a server that waits for quorum. Either way the "
-        "node first fetches the commits that only a running arbitrator "
-        "has, and a stopped node fails to start if its arbitrator does not answer. It refuses if a "
-        "primary component exists, if another survivor has newer data, "
-        "if "
-        "this node's data may be incomplete, or if the survivors have a quorum.\n\n"
-        "On a replica it makes that node's site the primary one, after it has said up to which "
-        "time the site has commits. "
-        "It then waits for no arbitrator. The nodes of the former site take no more writes once "
-        "they reach it.\n\n"
+        "data, which needs `SUPER`. If this node is stopped, it marks `grastate.dat` and starts "
+        "the server; in a container it first stops a server that waits for quorum. The node first "
+        "fetches the commits that only a running arbitrator has; a stopped node does not start "
+        "without its answer. The command refuses if a primary component exists, another survivor "
+        "has newer data, this node's data may be incomplete, or the survivors have a quorum.\n\n"
+        "On a replica it says up to which time the site has commits, and makes it the primary "
+        "site, without waiting for an arbitrator. The former site takes no more writes once it "
+        "reaches this one.\n\n"
         "The JSON has `survivors`, `source`, `seqno`, `lost`, `missing`, `arbitrators`, `quorum`, "
-        "`done` and, if "
-        "another node should be the source, `better`. A takeover adds `site`, and as Unix times "
-        "`last_commit_time` and `complete_until` where they are known.",
+        "`done` and, if another node should be the source, `better`. A takeover adds `site`, and "
+        "if known the Unix times `last_commit_time` and `complete_until`.",
     .options = options,
     .flags = LS_CTL_CONNECTS | LS_CTL_CHANGES,
     .run = run,

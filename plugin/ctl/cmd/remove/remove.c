@@ -30,8 +30,8 @@ static bool keep_login, site_is_gone;
 
 static const struct ls_ctl_option options[] = {
     {"keep-login", NULL,
-     "Do not change the password of the admin login, which the node knows. Copies of `admin.cnf` "
-     "then stay valid.",
+     "Keep the admin login's password, which the node knows, so that copies of `admin.cnf` stay "
+     "valid.",
      .flag = &keep_login},
     {"site-is-gone", NULL,
      "Remove a missing node although its whole site is missing. If that site ever runs again, "
@@ -356,15 +356,13 @@ const struct ls_ctl_command ls_ctl_remove_command = {
     .max_arguments = 1,
     .summary = "Take a node out of the cluster, whether it runs or not",
     .description =
-        "`NODE` is its name, UUID or replication address. A node that runs is evicted first; its "
+        "`NODE` is its name, UUID or replication address. A running node is evicted first; its "
         "server stays up, takes no queries, and keeps its data. The admin login gets a new "
-        "password. The cluster then refuses the node, its certificate "
-        "and its CA for good. The nodes that it has invited stay. The command prints what is left "
-        "to do "
-        "on that machine and in a proxy.\n\n"
-        "The command refuses to evict a node if the running nodes would then be no quorum of those "
-        "that the cluster expects, or if no other data node is `Synced`. It needs "
-        "the `SUPER` privilege. Without all privileges it warns that the password stays.",
+        "password. The cluster then refuses the node, its certificate and its CA for good, but not "
+        "the nodes that it has invited. The command prints the steps left for that machine and a "
+        "proxy.\n\n"
+        "It refuses an eviction that would leave no quorum of the expected nodes, or no `Synced` "
+        "data node. It needs `SUPER`, and all privileges to change the password.",
     .options = options,
     .flags = LS_CTL_CONNECTS | LS_CTL_CHANGES,
     .run = run,

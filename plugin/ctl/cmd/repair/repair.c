@@ -18,14 +18,12 @@ static int64_t max_pause_us = 1000000;
 static int64_t timeout_us = 60000000;
 
 static const struct ls_ctl_option options[] = {
-    {"from", "NODE",
-     "The node whose rows are right, by its name or address. Default: the majority.",
+    {"from", "NODE", "The name or address of the node that is right. Default: the majority.",
      .text = &from},
     {"save", "FILE",
-     "A new file for the rows that are replaced or deleted. Default: `lockstep-repair-TIME.sql` in "
-     "the current directory.",
+     "A new file for the old rows. Default: `lockstep-repair-TIME.sql` in the current directory.",
      .text = &save_path},
-    {"max-pause", "TIME", "Longest time for which one batch pauses commits. Default: 1s.",
+    {"max-pause", "TIME", "The longest pause for one batch. Default: 1s.",
      .duration_us = &max_pause_us},
     {"timeout", "TIME", "Limit for each query, 0 for none. Default: 60s.",
      .duration_us = &timeout_us},
@@ -298,16 +296,15 @@ const struct ls_ctl_command ls_ctl_repair_command = {
     .summary = "Make rows that differ equal on all nodes while writes go on",
     .description =
         "Compares the nodes as `verify` does, and without arguments their accounts too. It shows "
-        "which rows it would change on which node, and asks. It then gives each table the rows of "
-        "a node that the majority agrees with in all of them, saves the old ones in a file, and "
-        "compares the tables again. Commits are paused briefly for each batch of rows, so no write "
-        "is lost. No trigger and no cascade runs.\n\n"
+        "which rows it would change where, and asks. It then gives each table the rows of a node "
+        "that the majority agrees with in all of them, saves the old ones, and compares again. "
+        "Commits are paused briefly for each batch of rows, so no write is lost. No trigger and no "
+        "cascade runs.\n\n"
         "It needs `--from` for accounts, if there is no such node, or if a node would lose much of "
-        "a table. It "
-        "touches a table that the scrub excludes, or that is not InnoDB, only if you name it. For "
-        "what it cannot repair, it names the node to rebuild. The account needs all privileges.\n\n"
-        "Exits with 0 if the nodes are equal at the end, with 1 if they still differ, with 3 if "
-        "something could not be compared, and with 4 if it could repair nothing. The JSON has "
+        "a table. It touches a table that the scrub excludes, or that is not InnoDB, only if you "
+        "name it. For what it cannot repair, it names the node to rebuild. The account needs all "
+        "privileges.\n\n"
+        "It exits as a final `verify` would, or with 4 if it could repair nothing. The JSON has "
         "`result`, `plan`, `repaired`, `saved`, `excluded`, and what remains as `differences`.",
     .options = options,
     .flags = LS_CTL_CONNECTS | LS_CTL_CHANGES,

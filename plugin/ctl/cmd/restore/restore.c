@@ -325,21 +325,17 @@ static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
 }
 
 static const struct ls_ctl_option options[] = {
-    {"datadir", "PATH",
-     "The directory to make. If it exists, it must be empty but for `lost+found`.",
+    {"datadir", "PATH", "A new directory, or one that is empty but for `lost+found`.",
      .text = &opt.datadir},
     {"move-aside", "DIR",
-     "If `--datadir` is that of the stopped server and has files, first move them into this new "
-     "directory.",
+     "If `--datadir` has the stopped server's files, first move them into this new directory.",
      .text = &opt.aside},
     {"table", "DB.TABLE",
-     "Bring this table, or with `DB.*` this database, into the running cluster, in place of "
-     "`--datadir`. May be repeated.",
+     "Bring this table, or with `DB.*` this database, into the running cluster instead.",
      .list = &opt.tables.names},
-    {"as", "DB.TABLE", "The name that the one table gets. Default: its own.",
-     .text = &opt.tables.as},
+    {"as", "DB.TABLE", "Another name for the one table.", .text = &opt.tables.as},
     {"replace", NULL,
-     "Replace a table that exists, and with `DB.*` also a view, routine or event. Its present rows "
+     "Replace an existing table, and with `DB.*` also a view, routine or event. Its present rows "
      "or text are lost.",
      .flag = &opt.tables.replace},
     {"before", "SEQNO", "Restore everything before this seqno.", .text = &opt.before},
@@ -348,8 +344,8 @@ static const struct ls_ctl_option options[] = {
      "has, and then the local node's log.",
      .text = &opt.to},
     {"timeline", "N",
-     "Follow this timeline, whosever history it is; with 0, any. Default: the history of the local "
-     "node, or without one the archive's last.",
+     "Follow this timeline, whosever history it is; with 0, any. Default: the local node's "
+     "history, or else the archive's last.",
      .number = &opt.timeline},
     LS_REBUILD_OPTIONS,
     {0},
@@ -366,25 +362,20 @@ const struct ls_ctl_command ls_ctl_restore_command = {
         "running cluster. The "
         "result has a new cluster state UUID and no write-set log, and belongs to the server's "
         "user. " LS_STORE_HELP "\n\n" LS_MOMENT_HELP "\n\n"
-        "It first reads the backup and every entry that it needs; `--dry-run` stops there. Without "
-        "that option, a backup in a bucket is checked as it is fetched. A gap, "
-        "a point that is not proven to be of the local node's history, corruption, a missing key, "
-        "a point beyond the archive or DDL of unknown outcome "
-        "gives the exit code 4. A "
-        "statement that ends otherwise in the replay than the log says ends the restore with "
-        "3, and the files are removed. If the backup may have lost commits, the point may lack "
-        "commits, or the server cannot "
-        "read a table, the files stay and the exit code is 1.\n\n"
+        "It first reads the backup and every needed entry, where `--dry-run` stops; otherwise a "
+        "bucket's backup is checked as it is fetched. It refuses a gap, corruption, a missing key, "
+        "DDL of unknown outcome, and a point beyond the archive or not proven to be of the local "
+        "node's history. If a statement ends otherwise than the log says, it removes the files and "
+        "exits with 3. If the backup may have lost commits, the point may lack commits, or the "
+        "server cannot read a table, it keeps the files and exits with 1.\n\n"
         "The JSON has `restored`, `backup`, `timeline`, `seqno`, `transactions`, `cluster_uuid`, "
         "`suspect`, `incomplete`, `unreadable` (tables), `transparent` and `other_engines` (null "
-        "if unknown), "
-        "and the transactions on both sides of the point as `last` and `next`.\n\n"
+        "if unknown), and the transactions on both sides of the point as `last` and `next`.\n\n"
         "With `--table` it copies InnoDB tables from the temporary server into the cluster, with "
         "their foreign keys and triggers, and compares their checksums before they get their "
-        "names. A table that exists gives the exit code 4 without `--replace`. The exit code is 1 "
-        "if rows then lack their parent, or a view no longer works. `DB.*` adds sequences, views, "
-        "routines and events, and passes over what exists. It names each object that is not as it "
-        "was, and then exits with 1.\n\n"
+        "names. It refuses an existing table without `--replace`. `DB.*` adds sequences, views, "
+        "routines and events, passes over what exists, and names each object that is not as it "
+        "was. That gives the exit code 1, as does a broken view or a row without its parent.\n\n"
         "In place of `cluster_uuid` the JSON then has `tables` (`name`, `rows`), `broken_keys`, "
         "`broken_views` and `dropped_triggers` (`name`, `definition`). With `kind` and `name`, it "
         "has the other restored `objects`, those `not_restored` (`reason`), and those still "

@@ -30,16 +30,12 @@ static struct ls_ctl_list excluded;
 static const char *position_file;
 
 static const struct ls_ctl_option options[] = {
-    {"once", NULL, "Scrub now, or finish the scrub that was interrupted, and exit.", .flag = &once},
-    {"interval", "TIME", "The time between the starts of two scrubs. Default: 1d.",
-     .duration_us = &interval_us},
+    {"once", NULL, "Scrub now, or finish an interrupted scrub, and exit.", .flag = &once},
+    {"interval", "TIME", "How often a scrub starts. Default: 1d.", .duration_us = &interval_us},
     {"duty", "PERCENT",
      "The share of the time for which one thread on each node reads. Default: 4.", .number = &duty},
-    {"exclude", "DB[.TABLE]", "Leave out what is meant to differ. It may be repeated.",
-     .list = &excluded},
-    {"position-file", "FILE",
-     "Keeps the key that the scrub has reached. Without it, a restart begins the current table "
-     "again.",
+    {"exclude", "DB[.TABLE]", "Leave out what is meant to differ.", .list = &excluded},
+    {"position-file", "FILE", "Keeps the scrub's key, so that a restart continues within a table.",
      .text = &position_file},
     {"chunk-rows", "N", "Rows that one query checksums. Default: 2000.", .number = &chunk_rows},
     {"max-pause", "TIME", "As for `verify`. Default: 1s.", .duration_us = &max_pause_us},
@@ -387,17 +383,14 @@ const struct ls_ctl_command ls_ctl_scrub_command = {
     .name = "scrub",
     .summary = "Keep comparing the nodes, and show the result in status and the metrics",
     .description =
-        "Compares the definitions, accounts and rows of all nodes as `verify` does, slowly and "
-        "once "
-        "in each interval. Tables that DDL has changed go first, within seconds. It runs until it "
-        "is stopped; `lockstep-scrub.service` runs it. It may run on every node: one works at a "
-        "time, and any goes on where another has stopped.\n\n"
-        "`status`, the live page and the metrics then show when the nodes were last proved equal, "
-        "and what differs. No node is taken out of rotation for a difference.\n\n"
+        "Runs a slow `verify`, with the accounts, once in each interval. Tables that DDL has "
+        "changed go first, within seconds. `lockstep-scrub.service` may keep it running on every "
+        "node: one works at a time, and any goes on where another has stopped.\n\n"
+        "The result says when the nodes were last proved equal, and what differs. It takes no node "
+        "out of rotation.\n\n"
         "The account needs the privileges of `verify`, `PROCESS` and `SUPER`. With `--once` it "
-        "exits as "
-        "`verify` does, and with 4 if another scrub is running. The JSON then has `result`, "
-        "`tables`, `rows`, `differences` and, if something was not compared, `gap`.",
+        "exits as `verify` does, and with 4 if another scrub is running. The JSON then has "
+        "`result`, `tables`, `rows`, `differences` and, if something was not compared, `gap`.",
     .options = options,
     .flags = LS_CTL_CONNECTS,
     .run = run,

@@ -18,18 +18,16 @@ static bool all, temporary, list, reset, start_options;
 
 static const struct ls_ctl_option options[] = {
     {"list", NULL, "Show the shared settings, and where one is not in force.", .flag = &list},
-    {"reset", NULL,
-     "Take the named settings back. Each node returns to the value of its option files.",
+    {"reset", NULL, "Return the named settings to the values of each node's option files.",
      .flag = &reset},
-    {"temporary", NULL, "Change provider options only on this node, and until it restarts.",
+    {"temporary", NULL, "Change provider options only on this node, until it restarts.",
      .flag = &temporary},
     {"all", NULL,
-     "Give what is not shared to every data node that is a member. Nothing is changed unless all "
-     "of them answer.",
+     "Give what is not shared to every member with data, but only if all of them answer.",
      .flag = &all},
     {"start-options", NULL,
-     "For a script that starts the server: print the options for the shared settings that need a "
-     "restart, one a line. The argument may name the data directory.",
+     "For a start script: print the shared settings that need a restart, one server option a line. "
+     "The argument may name the data directory.",
      .flag = &start_options},
     {0}};
 
@@ -179,19 +177,15 @@ const struct ls_ctl_command ls_ctl_set_command = {
     .max_arguments = SIZE_MAX,
     .summary = "Change server variables and provider options on all nodes, for good",
     .description =
-        "Tries the values on one node, stores them in the cluster, and waits until the nodes have "
-        "them. A node that is down or joins later gets them too, and they override the option "
-        "files:\n\n"
-        "    lockstepctl set max_connections=500 log.retention=P3D\n"
-        "    lockstepctl set --list\n"
-        "    lockstepctl set --reset max_connections\n\n"
-        "A setting that needs a restart is pending until then. It refuses settings that are not "
-        "known to be safe on all nodes. Actions, and provider options of one machine such as "
-        "`pc.weight`, go to this node only, and last until it restarts.\n\n"
-        "It needs `SUPER`, and to share a setting all rights on `mysql.lockstep_settings`. Exits "
-        "with 1 if a running node lacks a setting that is not pending.\n\n"
-        "The JSON has `changed`, with the `node`, `option` and `value` of each change, and the "
-        "`state` of a shared one. With `--list` it has `settings`.",
+        "Tries the values on one node, stores them in the cluster, and waits for the nodes. Absent "
+        "and later nodes get them too, and they override the option files. One that needs a "
+        "restart is pending until then.\n\n"
+        "It refuses settings that are not known to be safe on all nodes. Actions, and provider "
+        "options of one machine such as `pc.weight`, hold only on this node, until it restarts.\n\n"
+        "It needs `SUPER`, and to share a setting all rights on `mysql.lockstep_settings`. It "
+        "exits with 1 if a running node lacks a setting that is not pending.\n\n"
+        "The JSON has `changed` (`node`, `option`, `value`, and a shared one's `state`), or with "
+        "`--list`, `settings`.",
     .options = options,
     .flags = LS_CTL_CONNECTS,
     .run = run,

@@ -25,19 +25,14 @@ static struct ls_catch_up wanted;
 
 static const struct ls_ctl_option options[] = {
     {"alone", NULL,
-     "If the node has no quorum, go on from its own write-set log. The commits that only other "
-     "nodes or an arbitrator have are lost.",
+     "Without a quorum, go on from this node's write-set log. The commits that only other nodes or "
+     "an arbitrator have are lost.",
      .flag = &wanted.alone},
-    {"start-command", "COMMAND",
-     "The shell command that starts the server. Default: `systemctl start`; without systemd, "
-     "`mariadbd` in the background.",
-     .text = &ls_setup_options.start_command},
-    {"stop-command", "COMMAND",
-     "The shell command that stops it. Default: `systemctl stop`; without systemd, SIGTERM.",
-     .text = &ls_setup_options.stop_command},
+    LS_SETUP_START_OPTION,
+    LS_SETUP_STOP_OPTION,
     {"bootstrap-command", "COMMAND",
-     "For `--alone`: the one that starts it with `--wsrep-new-cluster`. Default: "
-     "`galera_new_cluster`; without systemd, `mariadbd` in the background.",
+     "For `--alone`: starts the server with `--wsrep-new-cluster`. Default: `galera_new_cluster`; "
+     "without systemd, `mariadbd` in the background.",
      .text = &wanted.bootstrap_command},
     {0}};
 
@@ -279,16 +274,16 @@ const struct ls_ctl_command ls_ctl_standalone_command = {
     .name = "standalone",
     .summary = "Turn this node into a stand-alone server",
     .description =
-        "Run it as root on the node, whether its server runs, is stopped or has crashed. The node "
-        "first becomes `Synced` in a primary component, which gives it every acknowledged commit. "
-        "Without a quorum the command refuses after a minute, unless you give `--alone`.\n\n"
+        "Run it as root on the node, even a stopped or crashed one. The node first becomes "
+        "`Synced` in a primary component, which gives it every acknowledged commit. Without a "
+        "quorum or `--alone`, the command refuses after a minute.\n\n"
         "It then stops the server, and comments out the `wsrep` settings and the status plugin in "
         "all option files. It sets `innodb_flush_log_at_trx_commit=1` and, with a binary log, "
         "`sync_binlog=1`. The file of `init` and `join` becomes `62-former-node.cnf`. It removes "
         "`grastate.dat`, so that the server could rejoin only by SST, disables the units and "
-        "timers named `lockstep-*`, and starts the server. The exit code is 1 if those settings "
-        "are not in effect then.\n\n"
-        "It can be repeated after an interruption. Other nodes that run go on as a cluster.",
+        "timers named `lockstep-*`, and starts the server. It exits with 1 unless those settings "
+        "are then in effect.\n\n"
+        "After an interruption, repeat it. The other nodes go on as a cluster.",
     .options = options,
     .flags = LS_CTL_CONNECTS | LS_CTL_CHANGES,
     .run = run,

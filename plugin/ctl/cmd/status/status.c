@@ -28,8 +28,7 @@ static int64_t interval_us = 1000000;
 static const struct ls_ctl_option options[] = {
     {"watch", NULL, "Repeat until Ctrl-C. With `--json`, print one line each time.", .flag = &watch,
      .letter = 'w'},
-    {"interval", "TIME", "The pause between two rounds of `--watch`. Default: 1 s.",
-     .duration_us = &interval_us},
+    {"interval", "TIME", "The pause between rounds. Default: 1 s.", .duration_us = &interval_us},
     {"arbitrator", "DIR",
      "Show the view of the arbitrator with this `--workdir`. Default: one below "
      "`/var/lib/lockstep`, if this machine has no node.",
@@ -463,28 +462,18 @@ const struct ls_ctl_command ls_ctl_status_command = {
     .name = "status",
     .summary = "Show the whole cluster, and what is wrong first",
     .description =
-        "Lists errors, warnings and notes, then each node with its role, state, seqno and lag in "
-        "write-sets. Where there are any, it adds the sites and each replica's lag in seconds. "
-        "The exit code is 1 if there is an error or a warning, and 3 if no node "
-        "answers. "
-        "It needs no privilege, and also works with Galera.\n\n"
-        "While the local server waits for quorum or receives an SST, it takes no SQL. The command "
-        "then reads its status socket, as root or as the server's user. If the local server names "
-        "no "
-        "members, the other nodes are taken from `wsrep_cluster_address` in the option files.\n\n"
-        "On an arbitrator's machine it shows that arbitrator's view of the members, as root.\n\n"
+        "Lists errors, warnings and notes, then each node's role, state, seqno, any site, and lag "
+        "in write-sets; a replica's also in seconds. It exits with 1 on an error or a warning, and "
+        "with 3 if no node answers. It needs no privilege, and also works with Galera.\n\n"
+        "While the local server takes no SQL, the command reads its status socket, as root or as "
+        "the server's user. If that server names no members, it takes them from "
+        "`wsrep_cluster_address` in the option files. Root on an arbitrator's machine gets that "
+        "arbitrator's view.\n\n"
         "The JSON has `healthy`, `quorum`, `fenced`, `transparent`, `other_engines`, `writer`, "
-        "`writer_reason` (why "
-        "it last "
-        "moved), `writer_since` (when, in seconds since 1970), `problems` (each with `code`, "
-        "`level`, `node` "
-        "and `text`), "
-        "`missing`, `ddl_builds`, `discarded_commits`, `jobs` and `nodes`. In a node with `stale`, "
-        "the role and lag are "
-        "the last "
-        "known ones, "
-        "and so is the "
-        "state unless `quorum` is present. An unknown value is left out.",
+        "`writer_reason` and `writer_since` (why and at which Unix time it last moved), `problems` "
+        "(`code`, `level`, `node`, `text`), `missing`, `ddl_builds`, `discarded_commits`, `jobs` "
+        "and `nodes`. In a node with `stale`, the role and lag are the last known ones, and so is "
+        "the state unless `quorum` is present. An unknown value is left out.",
     .options = options,
     .flags = LS_CTL_CONNECTS,
     .run = run,

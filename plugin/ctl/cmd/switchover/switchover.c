@@ -23,10 +23,9 @@ static const char *site;
 static int64_t timeout_us = 30000000;
 
 static const struct ls_ctl_option options[] = {
-    {"any", NULL, "In place of `NODE`: let the cluster choose the writer again.", .flag = &any},
-    {"site", "NAME", "In place of `NODE`: move the votes to this standby site.", .text = &site},
-    {"timeout", "TIME", "How long to wait for the writer to move. Default: 30 s.",
-     .duration_us = &timeout_us},
+    {"any", NULL, "Let the cluster choose the writer again.", .flag = &any},
+    {"site", "NAME", "Move the votes to this standby site.", .text = &site},
+    {"timeout", "TIME", "How long the move may take. Default: 30 s.", .duration_us = &timeout_us},
     {0}};
 
 /* Prefers the name in its exact case. NULL if there is none. */
@@ -240,23 +239,17 @@ const struct ls_ctl_command ls_ctl_switchover_command = {
     .max_arguments = 1,
     .summary = "Make a node the writer, or another site the primary one",
     .description =
-        "Moves `/writer` to the node of this name, and returns when that has happened. Run it on "
-        "any node. The cluster remembers the name: another node is the writer only while this one "
-        "is away, drained, read-only or not `Synced`. That lasts until the next switchover, or "
-        "until the node is removed.\n\n"
-        "It then closes the connections that a proxy has opened to the former writer for writes, "
-        "each between two transactions. That needs the `PROCESS` and `CONNECTION ADMIN` "
-        "privileges there. A direct client on the proxy's machine is closed too. The proxy cuts a "
-        "transaction that outlasts the move by 5 s; `drain` on the writer gives it longer.\n\n"
-        "With `--site`, the replicas of that site become the voters, and the voters become "
-        "replicas. It shows the roles, "
-        "and asks. No commit is lost, and an interrupted switchover is finished by repeating it. "
-        "It refuses unless more than half of that "
-        "site is `Synced` and less than a second behind. The JSON has `site`, `writer`, `moved` "
-        "and `dry_run`.\n\n"
-        "Only `--site` asks. The command needs the `SUPER` privilege. The "
-        "exit code is 1 "
-        "if the writer has not moved in time.",
+        "Run it on any node, with `SUPER`. It returns when `/writer` has moved. Until the next "
+        "switchover or its removal, NODE is the writer unless it is away, drained, read-only or "
+        "not `Synced`.\n\n"
+        "It then closes the former writer's connections from a proxy's write port, and from direct "
+        "clients on the proxy's machine, each between two transactions. That needs `PROCESS` and "
+        "`CONNECTION ADMIN` there. The proxy cuts a transaction that outlasts the move by 5 s; "
+        "`drain` on the writer gives it longer.\n\n"
+        "With `--site`, that site's replicas and the voters exchange their roles. Only this form "
+        "asks. No commit is lost; after an interruption, repeat it. It refuses unless more than "
+        "half of that site is `Synced` and less than a second behind. The JSON has `site`, "
+        "`writer`, `moved` and `dry_run`.",
     .options = options,
     .flags = LS_CTL_CONNECTS | LS_CTL_CHANGES,
     .run = run,

@@ -19,12 +19,10 @@ static int64_t wait_us = 30000000;
 static bool keep;
 
 static const struct ls_ctl_option options[] = {
-    {"only", "NAME", "Test only this guarantee. May be repeated.", .list = &only},
-    {"provider", "FILE", "The provider. Default: the one that came with this program.",
-     .text = &provider},
-    {"wait", "TIME", "How long one step may take before it counts as hanging. Default: 30 s.",
-     .duration_us = &wait_us},
-    {"keep", NULL, "Keep the temporary directory, which has the nodes' error logs.", .flag = &keep},
+    {"only", "NAME", "Test only this guarantee.", .list = &only},
+    {"provider", "FILE", "The provider. Default: this program's own.", .text = &provider},
+    {"wait", "TIME", "When a step counts as hanging. Default: 30 s.", .duration_us = &wait_us},
+    {"keep", NULL, "Keep the temporary directory with the error logs.", .flag = &keep},
     {0}};
 
 struct run {
@@ -296,34 +294,22 @@ const struct ls_ctl_command ls_ctl_test_server_command = {
     .max_arguments = 1,
     .summary = "Test whether Lockstep's guarantees hold with a MariaDB server",
     .description =
-        "Lockstep relies on internals of the server, which any release or build may change. This "
-        "command starts three throwaway nodes, provokes the case of each guarantee, and says "
-        "whether it holds. A guarantee also fails if the server lacks one of its symbols.\n"
-        "\n"
-        "SERVER is `mariadbd`, or the directory into which a tarball or packages were unpacked. "
-        "The default is the installed server. `mariadb-install-db` must be there too. Two checks "
-        "need `mariadb-backup` and the SST scripts beside it, and `socat` on the machine.\n"
-        "\n"
-        "    lockstepctl test-server /opt/mariadb-11.4.9\n"
-        "\n"
-        "The nodes read none of the machine's option files, and listen only on free ports of "
-        "127.0.0.1. They need about 1 GiB of memory, and as much in `$TMPDIR` or `/var/tmp`, which "
-        "is freed at the end, also after Ctrl-C. Under root they run as `nobody` if that user can "
-        "run the server.\n"
-        "\n"
-        "The results are kept in `~/.local/state/lockstep`, where `doctor` finds them. If "
-        "`redo` and `durability` hold with a build that Lockstep does not know, the command notes "
-        "that build in `/etc/mysql/lockstep-checked-builds`, which needs root. This host's nodes "
-        "then work around a fault in its redo log from their next start.\n"
-        "\n"
-        "The check `unpatched` runs the nodes as with `server.patches=no`. That is how a series "
-        "other than 10.11 and 11.8 runs by default. On such a series the command repeats the "
-        "checks that hold, with only their patches, and admits those that still hold in the same "
-        "directory.\n"
-        "\n"
-        "The exit code is 0 if all guarantees hold, 1 if one fails or no cluster starts, and "
-        "otherwise 3 if one could not be tested. On another series it is also 0 if `unpatched` "
-        "holds.",
+        "Starts three throwaway nodes, provokes the case of each guarantee, and says whether it "
+        "holds. A missing symbol fails its guarantee too.\n\n"
+        "SERVER is `mariadbd`, by default the installed one, or a directory with an unpacked "
+        "tarball or packages. It needs `mariadb-install-db` beside it, and for two checks "
+        "`mariadb-backup`, the SST scripts and the machine's `socat`.\n\n"
+        "The nodes read no option file of the machine, and listen only on free ports of 127.0.0.1. "
+        "They need about 1 GiB of memory, and as much in `$TMPDIR` or `/var/tmp`, which is freed "
+        "afterwards. Under root they run as `nobody` if that user can run the server.\n\n"
+        "`doctor` finds the results in `~/.local/state/lockstep`. If `redo` and `durability` hold "
+        "with an unknown build, a run as root notes it in `/etc/mysql/lockstep-checked-builds`. "
+        "From their next start, this host's nodes then work around a fault in its redo log.\n\n"
+        "The check `unpatched` runs the nodes as with `server.patches=no`, the default on other "
+        "series than 10.11 and 11.8. There the command repeats the checks that hold with only "
+        "their patches, and admits those that still hold, in that directory's `BUILD.admitted`.\n\n"
+        "It exits with 1 if a guarantee fails or no cluster starts, and otherwise with 3 if one "
+        "could not be tested. On another series, `unpatched` suffices for 0.",
     .options = options,
     .run = run,
 };

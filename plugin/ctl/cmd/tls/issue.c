@@ -27,8 +27,7 @@ static bool renew;
         {"days", "N", "How long a node's certificate is valid. Default: 825.", .number = &days},   \
     {                                                                                              \
         "install-dir", "DIR",                                                                      \
-            "Where the files will be on the nodes, for the configuration line. Default: "          \
-            "`/etc/mysql/tls`.",                                                                   \
+            "The nodes' directory in the printed configuration. Default: `/etc/mysql/tls`.",       \
             .text = &install_dir                                                                   \
     }
 
@@ -42,11 +41,10 @@ static const struct ls_ctl_option init_options[] = {
 static const struct ls_ctl_option issue_options[] = {
     NODE_OPTIONS,
     {"renew", NULL,
-     "Replace the certificates of nodes that have one. Their keys stay, and so do their "
-     "addresses unless others are given.",
+     "Replace existing certificates. Their keys stay, and by default their addresses.",
      .flag = &renew},
-    {"ca-password-file", "FILE",
-     "Its first line decrypts the CA's key, if you have encrypted that.", .text = &password_file},
+    {"ca-password-file", "FILE", "Its first line decrypts an encrypted key of the CA.",
+     .text = &password_file},
     {0}};
 
 struct node {
@@ -396,9 +394,9 @@ const struct ls_ctl_command ls_ctl_tls_init_command = {
     .arguments = "[NODE[=ADDRESS,...]...]",
     .max_arguments = SIZE_MAX,
     .summary = "Create a CA for the cluster, and certificates for its nodes",
-    .description = "Writes `ca.pem` and `ca-key.pem` into a directory that only you can read, and "
-                   "does `tls issue` for the nodes that you name. Needs no server. Exits with 4 "
-                   "if the directory has a CA already.",
+    .description =
+        "Writes `ca.pem` and `ca-key.pem` into a directory that only you can read, and does `tls "
+        "issue` for the named nodes. It needs no server, and refuses a directory that has a CA.",
     .options = init_options,
     .run = run_init,
 };
@@ -413,8 +411,7 @@ const struct ls_ctl_command ls_ctl_tls_issue_command = {
         "Writes `key.pem` (ECDSA P-256, mode 0600), `cert.pem` and `ca.pem` into a directory for "
         "each node, below the CA's, and prints how to install and configure them. Replication "
         "checks no names; add a node's addresses if SQL clients or SST scripts will.\n\n"
-        "A key is never overwritten: without `--renew`, the command exits with 4 if a node has "
-        "one.",
+        "Without `--renew` it refuses a node that has a key.",
     .options = issue_options,
     .run = run_issue,
 };

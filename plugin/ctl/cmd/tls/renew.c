@@ -8,8 +8,8 @@ static bool if_due;
 
 static const struct ls_ctl_option options[] = {
     {"if-due", NULL,
-     "Renew only a certificate that has under 550 days left, and print nothing otherwise. On a "
-     "machine without a CA of its own, do nothing.",
+     "Do and print nothing unless the machine has its own CA, and its certificate has under 550 "
+     "days left.",
      .flag = &if_due},
     {0}};
 

@@ -17,8 +17,7 @@ static int64_t warn_days = LS_CTL_TLS_WARN_DAYS;
 
 static const struct ls_ctl_option options[] = {
     {"dir", "DIR",
-     "Check the files of this directory and connect to no server: a CA's directory with its "
-     "nodes, or the directory of one node.",
+     "A CA's directory with its nodes, or the directory of one node. No server is needed.",
      .text = &dir},
     {"warn-days", "N", "A certificate with fewer days left is a problem. Default: 30.",
      .number = &warn_days},
@@ -248,12 +247,10 @@ const struct ls_ctl_command ls_ctl_tls_status_command = {
     .name = "tls status",
     .summary = "Show which nodes use TLS, and when their certificates expire",
     .description =
-        "Asks every node whether replication uses TLS, and for how many days the certificate "
-        "that it has loaded is valid. A missing node is a problem. An arbitrator cannot be asked: "
-        "on one that `join` has set up, the command shows that arbitrator alone.\n\n"
-        "With `--dir`, checks files instead: the dates, that the key belongs to the certificate "
-        "and is not public, and that `ca.pem` has signed it for both ends of a connection. Exits "
-        "with 1 if anything is wrong.",
+        "Asks every node about replication and its loaded certificate. A missing node is a "
+        "problem. An arbitrator is shown only on its own machine, if `join` has set it up.\n\n"
+        "With `--dir` it checks files instead: the dates, that the key belongs to the certificate "
+        "and is not public, and that `ca.pem` has signed it for both ends of a connection.",
     .options = options,
     .flags = LS_CTL_CONNECTS,
     .run = run,

@@ -253,15 +253,13 @@ static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
 }
 
 static const struct ls_ctl_option options[] = {
-    {"table", "DB.TABLE", "Only the rows of this table; also `TABLE` or `DB.*`. May be repeated.",
-     .list = &tables},
+    {"table", "DB.TABLE", "Only the rows of this table; also `TABLE` or `DB.*`.", .list = &tables},
     {"skip-conflicts", "FILE",
-     "Leave the rows that conflict as they are, undo the rest, and list those rows in this new "
-     "file, as `log show --json` does, with a `reason`.",
+     "Undo all but the rows that conflict, and list those in this new file, as `log show --json` "
+     "does, with a `reason`.",
      .text = &conflicts_path},
     {"ignore-cascades", NULL,
-     "Go on although a foreign key may have deleted rows or set them to `NULL`. These do not come "
-     "back.",
+     "Go on, although rows that a foreign key has deleted or set to `NULL` do not come back.",
      .flag = &ignores_cascades},
     LS_SOURCE_OPTIONS,
     {0},
@@ -275,12 +273,12 @@ const struct ls_ctl_command ls_ctl_undo_command = {
     .summary = "Take back a committed transaction on the running cluster",
     .description =
         "Reverses the row changes of one transaction, or those of a range in the named tables, in "
-        "one new transaction. Of an updated row it reverts only the columns that were changed. Run "
-        "it on a node, as root. The account needs `BINLOG REPLAY`, "
-        "`PROCESS` and the rights to read and write the tables. Triggers do not run: the rows that "
-        "they wrote are taken back with the rest. Sequences and `AUTO_INCREMENT` counters stay. "
-        "`--dry-run` does all the work, locks included, and rolls back.\n\n"
-        "It changes nothing and exits with 4 if:\n\n"
+        "one new transaction. Of an updated row it reverts only the changed columns. Run it as "
+        "root on a node. The account needs `BINLOG REPLAY`, `PROCESS` and the rights to read and "
+        "write the tables. Triggers do not run: the rows that they wrote are taken back with the "
+        "rest. Sequences and `AUTO_INCREMENT` counters stay. `--dry-run` does all the work, locks "
+        "included, and rolls back.\n\n"
+        "It refuses if:\n\n"
         "- a row conflicts: it is not as the transaction left it, a key rejects its old values, or "
         "its undo would cascade;\n"
         "- DDL may have changed the table's columns since, added a `CHECK`, or emptied it;\n"
