@@ -78,7 +78,7 @@ static const struct ls_state_file files[] = {
     ROW("lockstep-view.sql", START, REMOVED, REMOVED, REMOVED),
     /* Its result */
     ROW("lockstep-view.txt", START, REMOVED, REMOVED, REMOVED),
-    /* The server's output, which stays if that query fails */
+    /* The server's output, if a start could not read the stored view */
     ROW("lockstep-view.err", START, STAYS, REMOVED, REMOVED),
 };
 
