@@ -68,6 +68,14 @@ def never_waits(*statements, before=(), hold=hold_back):
     link.close()
 
 
+def waits_once(*statements):
+    link = Connection(sys.argv[2])
+    begun = waits_begun()
+    run(link, statements)
+    report(statements, f"{waits_begun() - begun} waits", "1 waits")
+    link.close()
+
+
 def write():
     writer.execute("UPDATE t.r SET v = v + 1")
 
@@ -78,7 +86,8 @@ never_waits("SELECT 1", "SELECT @@autocommit", "SELECT COUNT(*) > 0 FROM informa
             "WITH c AS (SELECT 1 AS n) SELECT n FROM c", before=["USE t"])
 for lock in (["LOCK TABLES t.r READ"], ["FLUSH TABLES WITH READ LOCK"],
              ["BACKUP STAGE START", "BACKUP STAGE BLOCK_COMMIT"]):
-    never_waits("SELECT COUNT(*) FROM t.r", before=lock, hold=write)
+    never_waits("SELECT COUNT(*) FROM t.r", "BEGIN NOT ATOMIC IF (SELECT COUNT(*) FROM t.r) THEN SELECT 1; END IF; END",
+                before=lock, hold=write)
 
 sees(READ)
 sees("SELECT t.f()")
@@ -88,6 +97,20 @@ sees(f"WITH c AS ({READ}) SELECT v FROM c", before=["USE t"])
 sees(f"BEGIN NOT ATOMIC SELECT 1 INTO @one; {READ} INTO @v; END", "SELECT @v")
 sees("SELECT 1", READ, before=["SET autocommit = 0"])
 sees("SET wsrep_sync_wait = 15", "SELECT 1", "SET wsrep_sync_wait = 0", READ)
+sees("SELECT v FROM sys.of_user")
+sees("CALL t.branch()", "SELECT @v")
+sees("CALL t.keep(t.f())", "SELECT @v")
+for read in f"SET @v = ({READ})", "SET @v = t.f()", f"DO @v := ({READ})", f"EXECUTE IMMEDIATE 'SET @v = ({READ})'":
+    sees(read, "SELECT @v")
+sees(RESET, f"SET @v = ({READ})", "SELECT @v")
+sees(f"CREATE TEMPORARY TABLE t.copy {READ}", "SET wsrep_sync_wait = 0", "SELECT v FROM t.copy")
+for first in "INSERT INTO t.own VALUES ()", "DELETE FROM t.own", "SET @n = (SELECT COUNT(*) FROM t.own)":
+    sees(first, READ, before=["SET autocommit = 0"])
+waits_once("SET @n = (SELECT COUNT(*) FROM t.own, t.r)")
+waits_once("SET autocommit = 0", "INSERT INTO t.own VALUES ()", "DELETE FROM t.own", f"SET @v = ({READ})", READ)
+waits_once("BEGIN", "INSERT INTO t.own VALUES ()", f"SET @v = ({READ})", READ)
+waits_once("SET wsrep_sync_wait = 15, autocommit = 0", "INSERT INTO t.own VALUES ()", READ)
+waits_once("INSERT INTO t.own VALUES ()", "SET @v = 1", READ)
 for mode in "READ", "READ LOCAL", "WRITE":
     for start in [], ["SET autocommit = 0"], ["BEGIN"], ["BEGIN", "SELECT 1 FROM t.own"]:
         sees(f"LOCK TABLES t.r {mode}", READ, before=start)

@@ -183,18 +183,6 @@ static enum ls_read_wait resume_without_locks(void *p)
     return wait_with_locks(p, false);
 }
 
-void ls_sync_wait_start(struct ls_provider *p)
-{
-    static const struct ls_read_waiter waiter = {begin_with_locks, resume_without_locks};
-
-    ls_read_session_watch(&waiter, p);
-}
-
-void ls_sync_wait_stop(void)
-{
-    ls_read_session_watch(NULL, NULL);
-}
-
 /* The pause itself waits until all that was delivered is applied. */
 void ls_sync_wait_before_pause(struct ls_provider *p)
 {
@@ -218,19 +206,29 @@ static bool has_current_lock(struct ls_provider *p)
            (pauser != 0 && pauser == ls_server_connection_id() && ls_backup_lock_pauses());
 }
 
-/* ---- the server's call ---- */
-
-static bool needs_no_wait(struct ls_provider *p)
+static bool reads_under_lock(void *p)
 {
-    if (ls_read_session_needs_no_wait()) {
-        return true;
-    }
     if (!has_current_lock(p) || !ls_state_accepts_writes(p)) {
         return false;
     }
     note_reader(p);
     return true;
 }
+
+void ls_sync_wait_start(struct ls_provider *p)
+{
+    static const struct ls_read_waiter waiter = {begin_with_locks, resume_without_locks,
+                                                 reads_under_lock};
+
+    ls_read_session_watch(&waiter, p);
+}
+
+void ls_sync_wait_stop(void)
+{
+    ls_read_session_watch(NULL, NULL);
+}
+
+/* ---- the server's call ---- */
 
 /* Also called inside the commit order, with upto one below the caller's own seqno (trap 15). So it
  * must never wait for more than upto. */
@@ -254,7 +252,7 @@ wsrep_status_t ls_sync_wait(wsrep_t *self, wsrep_gtid_t *upto, int timeout_s, ws
 {
     struct ls_provider *p = ls_node_of(self);
 
-    if (upto == NULL && needs_no_wait(p)) {
+    if (upto == NULL && (ls_read_session_needs_no_wait() || reads_under_lock(p))) {
         if (gtid != NULL) { /* with a position, the query's further statements would not wait */
             *gtid = (wsrep_gtid_t){.seqno = WSREP_SEQNO_UNDEFINED};
         }

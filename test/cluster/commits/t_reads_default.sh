@@ -11,6 +11,8 @@ must cluster_start 2
 must sql 1 "CREATE DATABASE t; USE t; CREATE TABLE gate (id SERIAL); CREATE TABLE own (id SERIAL); CREATE TABLE r (id INT PRIMARY KEY, v INT);
     INSERT INTO r VALUES (1, 0); CREATE VIEW w AS SELECT v FROM r; CREATE FUNCTION f() RETURNS INT READS SQL DATA RETURN (SELECT v FROM r);
     CREATE USER owner@localhost; GRANT ALL ON t.* TO owner@localhost"
+must client 1 --delimiter=// t -e "CREATE VIEW sys.of_user AS SELECT v FROM t.r// CREATE PROCEDURE keep(n INT) SET @v = n//
+    CREATE PROCEDURE branch() BEGIN SET @v = 0; WHILE @v < (SELECT v FROM r) DO SET @v = @v + 1; END WHILE; END"
 must tables_equal "1 2" t.r
 expect_silent "reads wait where they must, and nowhere else" \
     timeout 200 python3 "$LS_ROOT/test/cluster/causal_reads.py" "$(node_dir 1)/sock" "$(node_dir 2)/sock"

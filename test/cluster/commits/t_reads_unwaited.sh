@@ -34,17 +34,9 @@ hold_back "SET TRANSACTION ISOLATION LEVEL READ COMMITTED; BEGIN"
 misses "a SELECT after BEGIN" "SELECT v FROM r"
 sees "a new transaction" "COMMIT; BEGIN; SELECT v FROM r"
 
-after_write="INSERT INTO own VALUES (); SELECT v FROM r; ROLLBACK"
-hold_back "SET autocommit = 0"
-misses "a SELECT after a write" "$after_write"
-sees "wsrep_sync_wait=15" "SET wsrep_sync_wait = 15; $after_write"
-
-# The SELECT of the result must not wait in place of the read.
-result="SET STATEMENT wsrep_sync_wait = 0 FOR SELECT"
-for read in "SET @v = (SELECT v FROM r); $result @v" "CREATE OR REPLACE TEMPORARY TABLE copy SELECT v FROM r; $result v FROM copy"; do
-    for before in BEGIN "SELECT 1 FROM r LIMIT 0"; do
-        hold_back "DO 0"
-        misses "${read%%;*}" "$read"
-        sees "$before before it" "$before; $read"
-    done
-done
+# The SELECT of the result must not wait in place of the write.
+copy="DELETE FROM own; INSERT INTO own SELECT v FROM r; SET STATEMENT wsrep_sync_wait = 0 FOR SELECT id FROM own"
+must session reader "COMMIT; CREATE TEMPORARY TABLE t.own (id INT)"
+hold_back "DO 0"
+misses "a write in autocommit mode" "$copy"
+sees "wsrep_sync_wait=7" "SET wsrep_sync_wait = 7; $copy"

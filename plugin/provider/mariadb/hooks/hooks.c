@@ -225,8 +225,8 @@ static const struct hook hooks[] = {
      .replaces = "`rnd_init`, `rnd_next`, `index_init` and `external_lock` of InnoDB's `handler`, "
                  "and the first two of a partitioned table's",
      .purpose = "Lets an applier search a table without a key from its last hit on. Keeps writers "
-                "out of a partitioned table that is copied. Makes the causal wait for `LOCK "
-                "TABLES`, and after a reset of the connection",
+                "out of a partitioned table that is copied. Makes the causal waits that the "
+                "server omits",
      .verified = "The server has a row in `series.h`, and four inherited functions stand at known "
                  "distances from these slots",
      .without = "Each row takes a scan from the table's start, and on MariaDB 11 such a copy keeps "

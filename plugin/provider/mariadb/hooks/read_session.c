@@ -13,6 +13,7 @@
 #include "plugin/provider/mariadb/server/abi/symbols.h"
 #include "plugin/provider/mariadb/server/abi/table_use.h"
 #include "plugin/provider/mariadb/server/locks/lock_waits.h"
+#include "plugin/provider/mariadb/server/schema/open_table.h"
 #include "plugin/provider/mariadb/server/session/client_socket.h"
 #include "plugin/provider/mariadb/server/session/session.h"
 #include "plugin/provider/mariadb/server/session/statement_session.h"
@@ -39,6 +40,11 @@ static _Thread_local struct {
     } state;
     int64_t began_us; /* tells a CURRENT one from the session's next */
 } locking;
+
+/* The last SELECT on this thread has not waited, because of the tables that it names. */
+static _Thread_local bool is_exempt;
+/* The statement that is taking its tables on this thread has been checked at an earlier one. */
+static _Thread_local bool is_checked;
 
 static const void *find_variable(const char *name)
 {
@@ -88,7 +94,7 @@ static bool is_of_server(const struct ls_server_table_use *use)
     return strcasecmp(t->db.str, "information_schema") == 0;
 }
 
-bool ls_read_session_needs_no_wait(void)
+static bool names_only_servers_tables(void)
 {
     void *connection = ls_server_connection();
 
@@ -108,6 +114,12 @@ bool ls_read_session_needs_no_wait(void)
         t = t->next;
     }
     return t == NULL;
+}
+
+bool ls_read_session_needs_no_wait(void)
+{
+    is_exempt = names_only_servers_tables();
+    return is_exempt;
 }
 
 /* ---- a connection that was reset ---- */
@@ -140,11 +152,22 @@ static unsigned omitted_kinds(void)
            (only_writes ? 0 : LS_WSREP_SYNC_WAIT_BEFORE_READ);
 }
 
+static bool creates_temporary_table(void)
+{
+    if (!ls_session_creates_table() || !ls_statement_session_is_known()) {
+        return false;
+    }
+    const struct ls_sql_text text = ls_statement_session_text();
+
+    return ls_statement_parse(&text).temporary;
+}
+
 static int wait_after_reset(const struct ls_read_waiter *w, void *connection, bool *flag)
 {
     const bool is_dml = ls_session_reads_rows() || ls_session_command() == LS_COMMAND_ROWS;
 
-    if (!is_dml || ls_symbols.has_priority(connection, 0) != 0) {
+    if (!(is_dml || ls_session_evaluates() || creates_temporary_table()) ||
+        ls_symbols.has_priority(connection, 0) != 0) {
         return 0;
     }
     if (asks_for(connection, omitted_kinds()) && w->wait(waiter_ctx) != LS_READ_CURRENT) {
@@ -152,6 +175,59 @@ static int wait_after_reset(const struct ls_read_waiter *w, void *connection, bo
     }
     *flag = true;
     return 0;
+}
+
+/* ---- reads that are no SELECT ---- */
+
+/* With autocommit off, a first write takes the place of BEGIN. No later SELECT waits. */
+static bool begins_transaction(void *connection)
+{
+    const unsigned own_wait = ls_session_adds_rows() ? LS_WSREP_SYNC_WAIT_BEFORE_INSERT_REPLACE
+                                                     : LS_WSREP_SYNC_WAIT_BEFORE_UPDATE_DELETE;
+
+    return ls_server_autocommit_is_off() && ls_session_command() == LS_COMMAND_ROWS &&
+           (own_setting(connection) & own_wait) == 0;
+}
+
+/* A view in sys can have any table. */
+static bool is_of_user(const void *handler)
+{
+    struct ls_piece name[2];
+
+    return ls_open_table_name(handler, name) == LS_OPEN_TABLE_PERMANENT &&
+           strcmp(name[0].data, "mysql") != 0;
+}
+
+static bool lacks_wait(void *connection, const void *handler)
+{
+    const bool is_due = ls_session_evaluates() || begins_transaction(connection) ||
+                        creates_temporary_table() ||
+                        (is_exempt && ls_session_selects() && is_of_user(handler));
+
+    return is_due && ls_server_can_withhold_answer() && ls_symbols.is_local(connection) &&
+           ls_read_session_waits() && !ls_session_is_in_transaction();
+}
+
+static int wait_before_rows(const struct ls_read_waiter *w, void *connection, const void *handler)
+{
+    if (is_checked || !lacks_wait(connection, handler)) {
+        return 0;
+    }
+    const enum ls_read_wait result =
+        w->has_current_lock(waiter_ctx) ? LS_READ_CURRENT : w->wait(waiter_ctx);
+
+    is_checked = result == LS_READ_CURRENT;
+    if (is_checked) {
+        return 0;
+    }
+    return ls_server_is_killed()      ? LS_HA_ERR_ABORTED_BY_USER
+           : result == LS_READ_BLOCKS ? LS_HA_ERR_LOCK_DEADLOCK
+                                      : LS_HA_ERR_LOCK_WAIT_TIMEOUT;
+}
+
+void ls_read_session_unlock(void)
+{
+    is_checked = false;
 }
 
 /* ---- LOCK TABLES ---- */
@@ -166,7 +242,7 @@ bool ls_read_session_waits(void)
            asks_for(connection, LS_WSREP_SYNC_WAIT_BEFORE_READ);
 }
 
-/* Without a BEGIN, an UPDATE may be the first statement of its transaction. */
+/* An UPDATE in autocommit mode waits only if the session asks for that. */
 bool ls_read_session_has_waited(void)
 {
     void *connection = ls_server_connection();
@@ -176,7 +252,7 @@ bool ls_read_session_has_waited(void)
         return false;
     }
     return ls_symbols.command_kind(connection) == LS_SQLCOM_SELECT ||
-           ls_symbols.test_options(connection, LS_OPTION_BEGIN) != 0 ||
+           ls_symbols.test_options(connection, LS_OPTION_BEGIN | LS_OPTION_NOT_AUTOCOMMIT) != 0 ||
            asks_for(connection, LS_WSREP_SYNC_WAIT_BEFORE_UPDATE_DELETE);
 }
 
@@ -238,7 +314,7 @@ static int check_locks(const struct ls_read_waiter *w, void *connection)
     return result == LS_READ_CURRENT ? 0 : LS_HA_ERR_LOCK_WAIT_TIMEOUT;
 }
 
-int ls_read_session_lock(void *connection)
+int ls_read_session_lock(void *connection, const void *handler)
 {
     const struct ls_read_waiter *w = atomic_load(&waiter);
 
@@ -250,7 +326,8 @@ int ls_read_session_lock(void *connection)
                                                                         : 0;
     }
     bool *flag = cleared_flag(connection);
-    return flag != NULL ? wait_after_reset(w, connection, flag) : 0;
+    return flag != NULL ? wait_after_reset(w, connection, flag)
+                        : wait_before_rows(w, connection, handler);
 }
 
 /* The server is about to take the locks, for the first or the second time. */

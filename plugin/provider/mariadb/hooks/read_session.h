@@ -1,7 +1,8 @@
-/* Says what wsrep_sync_wait asks of this thread's statement, and brings the wait to two places
- * where the server omits it: LOCK TABLES, and a connection that a pool has reset (MDEV-41385).
+/* Says what wsrep_sync_wait asks of this thread's statement, and brings the wait to where the
+ * server omits it: LOCK TABLES, a connection that a pool has reset (MDEV-41385), a subquery outside
+ * a SELECT, and a transaction that begins with a write.
  *
- * The server makes no call before either. The first one is that of InnoDB's external_lock(), when
+ * The server makes no call before these. The first one is that of InnoDB's external_lock(), when
  * the statement has its metadata locks and has read no row. */
 #ifndef LS_PROVIDER_MARIADB_HOOKS_READ_SESSION_H
 #define LS_PROVIDER_MARIADB_HOOKS_READ_SESSION_H
@@ -34,6 +35,8 @@ struct ls_read_waiter {
     enum ls_read_wait (*wait)(void *ctx);
     /* Continues a wait that has ended with LS_READ_BLOCKS, once the locks are released. */
     enum ls_read_wait (*resume)(void *ctx);
+    /* Whether the session holds a lock under which it needs no wait. */
+    bool (*has_current_lock)(void *ctx);
 };
 
 /* Names the functions that wait for a client's thread. NULL ends that. */
@@ -41,7 +44,9 @@ void ls_read_session_watch(const struct ls_read_waiter *waiter, void *ctx);
 
 /* For the hook on external_lock(), when a statement takes a table. Returns 0, or a handler's error.
  */
-int ls_read_session_lock(void *connection);
+int ls_read_session_lock(void *connection, const void *handler);
+/* For that hook, when the statement releases a table or has failed to take one. */
+void ls_read_session_unlock(void);
 /* That hook is in place. */
 void ls_read_session_sees_locks(void);
 /* Call it when the server releases a transaction, which may have sent a write-set. */

@@ -289,12 +289,15 @@ static int lock(void *handler, void *connection, int type)
     search.handler = search.handler == handler ? NULL : search.handler;
     ls_sequence_locks_end();
     if (type == LS_F_UNLCK) {
+        ls_read_session_unlock();
         ls_locked_handlers_remove(handler);
         return usual.lock(handler, connection, type);
     }
-    int error = ls_read_session_lock(connection);
+    int error = ls_read_session_lock(connection, handler);
     if (error == 0 && (error = usual.lock(handler, connection, type)) == 0) {
         ls_locked_handlers_add(handler);
+    } else {
+        ls_read_session_unlock();
     }
     return error;
 }

@@ -60,6 +60,12 @@ static const char *const readers[] = {"select",       "update",        "update_m
                                       "delete_multi", "insert_select", "replace_select", "ha_read"};
 #define READER_COUNT (sizeof(readers) / sizeof(readers[0]))
 static uintptr_t reader_numbers[READER_COUNT];
+/* An expression of a stored program, as in IF, has no command. Its number is that of the counter
+ * which follows those of all commands. */
+static const char *const evaluators[] = {"set_option", "do", "call_procedure",
+                                         "create_temporary_table"};
+#define EVALUATOR_COUNT (sizeof(evaluators) / sizeof(evaluators[0]))
+static uintptr_t evaluator_numbers[EVALUATOR_COUNT];
 static uintptr_t flush_number, backup_number, lock_tables_number, create_sequence_number;
 
 static const struct {
@@ -132,6 +138,9 @@ void ls_session_find(void)
     }
     for (size_t i = 0; ls_symbols.counters != NULL && i < READER_COUNT; i++) {
         reader_numbers[i] = number_of(readers[i]);
+    }
+    for (size_t i = 0; ls_symbols.counters != NULL && i < EVALUATOR_COUNT; i++) {
+        evaluator_numbers[i] = number_of(evaluators[i]);
     }
     for (size_t i = 0; ls_symbols.counters != NULL && i < ACTION_COUNT; i++) {
         action_numbers[i] = number_of(actions[i].name);
@@ -212,6 +221,20 @@ bool ls_session_reads_rows(void)
     const uintptr_t number = (uintptr_t)ls_symbols.command_kind(connection);
     for (size_t i = 0; i < READER_COUNT; i++) {
         if (reader_numbers[i] == number) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool ls_session_evaluates(void)
+{
+    void *connection = ls_symbols.command_kind != NULL ? ls_server_connection() : NULL;
+    const uintptr_t number =
+        connection != NULL ? (uintptr_t)ls_symbols.command_kind(connection) : 0;
+
+    for (size_t i = 0; number != 0 && i < EVALUATOR_COUNT; i++) {
+        if (evaluator_numbers[i] == number) {
             return true;
         }
     }
