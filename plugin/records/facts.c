@@ -25,5 +25,5 @@ bool ls_ddl_needs_holding(const struct ls_ddl_facts *f)
     }
     return f->command != LS_COMMAND_UNKNOWN &&
            (f->under_lock_tables || f->may_use_sequence || f->limits_algorithm ||
-            f->names_second_table || f->alters_own_rows || f->may_be_stale);
+            f->names_second_table || f->uses_other_engine || f->may_be_stale);
 }

@@ -30,7 +30,9 @@ struct ls_ddl_facts {
     bool may_become_unsafe;  /* it is examined again at its turn (origin/unsafe.h) */
     bool limits_algorithm;   /* ALTER TABLE, by the session or by a clause for this node only */
     bool names_second_table; /* ALTER TABLE, whose privileges on that the server checks late */
-    bool alters_own_rows;    /* ALTER TABLE, which may fail on rows that only its origin has */
+    /* A table is outside InnoDB. The statement may fail on rows that only its origin has, or for a
+     * privilege that the storage engine checks, as CONNECT does. */
+    bool uses_other_engine;
     bool may_be_stale; /* CREATE TABLE ... LIKE, whose model may have changed since its PREPARE */
     bool exchanges;    /* EXCHANGE PARTITION */
 };

@@ -5,11 +5,11 @@
 #include "plugin/sql/edit.h"
 #include "plugin/sql/head.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
 
-#define NAME_SIZE 16
 #define DEPTH_MAX 64
 #define QUERY_IN_PARENTHESES "( SELECT|( WITH|( VALUES|( ("
 
@@ -18,6 +18,7 @@ struct scan {
     struct ls_edit edit;
     const char *default_engine; /* NULL: it is none of the three, like the next */
     const char *engine;
+    char named[LS_ENGINES_NAME_SIZE];
     bool in_partitions;
     bool is_alter;
     bool needs_rewording;
@@ -63,13 +64,14 @@ static void convert_definitions(struct scan *c)
 /* At the value of ENGINE. In parentheses, that word can also be a column. */
 static void convert_engine(struct scan *c)
 {
-    char name[NAME_SIZE];
+    char name[LS_ENGINES_NAME_SIZE] = "";
     const size_t len = ls_lexer_unquote(&c->s, name, sizeof(name));
     const char *engine =
         strcasecmp(name, "DEFAULT") == 0 ? c->default_engine : ls_engines_convertible(name, len);
 
     if (engine != NULL || c->s.depth == 0 || strcasecmp(name, "InnoDB") == 0) {
         c->engine = engine;
+        snprintf(c->named, sizeof(c->named), "%s", strcasecmp(name, "DEFAULT") != 0 ? name : "");
     }
     if (engine != NULL) {
         c->needs_rewording = c->needs_rewording || c->s.depth > 0;
@@ -169,6 +171,13 @@ struct ls_engines_conversion ls_engines_convert(const struct ls_sql_text *text,
         } else if (ls_lexer_skip(&c.s, "LIKE|( LIKE")) {
             out.model = ls_lexer_take_name(&c.s);
         }
+    }
+    if (c.named[0] == '\0' && st.verb == LS_VERB_CREATE && !out.is_like) {
+        snprintf(c.named, sizeof(c.named), "%s", default_engine);
+    }
+    if (c.engine == NULL && strcasecmp(c.named, "InnoDB") != 0 &&
+        strcasecmp(c.named, "INNOBASE") != 0) {
+        memcpy(out.other, c.named, sizeof(out.other));
     }
     if (c.engine == NULL) {
         free(c.edit.text);

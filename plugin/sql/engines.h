@@ -16,6 +16,8 @@ const char *ls_engines_convertible(const char *name, size_t len);
 #define LS_ENGINES_LABEL "AVG_ROW_LENGTH=" LS_ENGINES_LABEL_TEXT
 #define LS_ENGINES_NO_LABEL "AVG_ROW_LENGTH=0"
 
+#define LS_ENGINES_NAME_SIZE 32
+
 struct ls_engines_conversion {
     char *text; /* for free(); NULL: the statement asks for none of the three */
     size_t len;
@@ -23,6 +25,8 @@ struct ls_engines_conversion {
     bool is_like;             /* CREATE TABLE ... LIKE, which takes the engine of the other table */
     struct ls_sql_name model; /* that table */
     bool needs_rewording;     /* InnoDB needs more changes than the name of the table's engine */
+    /* The engine that it asks for, or its start, if that is neither InnoDB nor one of the three. */
+    char other[LS_ENGINES_NAME_SIZE];
 };
 
 /* Rewords a CREATE TABLE or ALTER TABLE for InnoDB, unless the table is created as temporary.

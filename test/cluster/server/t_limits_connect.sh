@@ -1,4 +1,4 @@
-# DDL on a CONNECT table by an account without FILE takes effect on all nodes (docs/reference/ddl.md).
+# DDL on a CONNECT table by an account without FILE is refused, and changes no node.
 # shellcheck shell=bash source=test/cluster/streams.sh
 . "$(dirname "$0")/streams.sh"
 test_begin
@@ -21,6 +21,14 @@ creates() { client 1 --user="$1" -e "CREATE TABLE t.$1 (n INT NOT NULL) ENGINE=C
 exists_on() { counts 1 "$2" "information_schema.tables WHERE table_schema = 't' AND table_name = '$1'"; }
 expect "an account with FILE creates the table" creates trusted
 expect "  on all nodes" exists_on trusted "1 2 3"
-expect "an account without it fails" eval "! creates plain"
-expect "  but all nodes create the table" exists_on plain "1 2 3"
-expect "  and stay" cluster_has_size 1 3
+must sql 1 "CREATE TABLE t.usual (n INT NOT NULL)"
+is_denied() { grep -qE "^ERROR (1045|1227) " <<<"$(client 1 --user=plain t -e "$1" 2>&1)"; }
+for statement in "CREATE TABLE plain (n INT NOT NULL) ENGINE=CONNECT TABLE_TYPE=CSV FILE_NAME='plain.csv'" \
+    "SET default_storage_engine = CONNECT; CREATE TABLE plain (n INT NOT NULL) TABLE_TYPE=CSV FILE_NAME='plain.csv'" \
+    "ALTER TABLE usual ENGINE=CONNECT TABLE_TYPE=CSV FILE_NAME='plain.csv'" "RENAME TABLE trusted TO plain" "DROP TABLE trusted"; do
+    expect "without it: $statement" is_denied "$statement"
+    expect "  and no node has changed" counts 2 "1 2 3" \
+        "information_schema.tables WHERE table_schema = 't' AND (table_name, engine) IN (('trusted', 'CONNECT'), ('usual', 'InnoDB'))"
+    expect "  or has a new table" counts 2 "1 2 3" "information_schema.tables WHERE table_schema = 't'"
+done
+expect "all nodes stay" cluster_has_size 1 3

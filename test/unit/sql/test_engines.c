@@ -208,6 +208,27 @@ static void partitions(void **state)
                    "InnoDB)");
 }
 
+static void assert_other(const char *default_engine, const char *text, const char *wanted)
+{
+    const struct ls_engines_conversion c = convert(text, default_engine);
+
+    assert_string_equal(c.other, wanted);
+    free(c.text);
+}
+
+static void other_engines(void **state)
+{
+    assert_other("InnoDB", "CREATE TABLE t (a INT) ENGINE='CSV' SELECT 1 engine", "CSV");
+    assert_other("InnoDB", "ALTER TABLE t ADD engine INT, ENGINE CONNECT", "CONNECT");
+    assert_other("CSV", "CREATE TABLE t (a INT) ENGINE=DEFAULT", "CSV");
+    assert_other("CSV", "CREATE TABLE t SELECT 1", "CSV");
+    assert_other("CSV", "CREATE TABLE t (a INT) ENGINE=innodb", "");
+    assert_other("CSV", "CREATE TABLE t (a INT) ENGINE=Aria", "");
+    assert_other("CSV", "CREATE TABLE t LIKE u", "");
+    assert_other("CSV", "ALTER TABLE t FORCE", "");
+    assert_other("InnoDB", "CREATE TABLE t (engine INT) PARTITION BY HASH (engine DIV 2)", "");
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -215,7 +236,7 @@ int main(void)
         cmocka_unit_test(default_engine), cmocka_unit_test(options),
         cmocka_unit_test(keys),           cmocka_unit_test(partitions),
         cmocka_unit_test(foreign_keys),   cmocka_unit_test(variables),
-        cmocka_unit_test(own_row_length),
+        cmocka_unit_test(own_row_length), cmocka_unit_test(other_engines),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

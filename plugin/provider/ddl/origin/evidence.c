@@ -11,19 +11,43 @@
 #include "plugin/provider/mariadb/server/checks/temporary.h"
 #include "plugin/provider/mariadb/server/session/public_session.h"
 #include "plugin/provider/mariadb/server/session/session.h"
+#include "plugin/provider/mariadb/server/session/statement_session.h"
 #include "plugin/provider/node/node.h"
+#include "plugin/sql/engines.h"
 
 #include "wsrep/base/alloc.h"
 
+#include <stdlib.h>
 #include <string.h>
+
+static bool asks_for_other_engine(void)
+{
+    if (!ls_statement_session_is_known()) {
+        return false;
+    }
+    const struct ls_sql_text text = ls_statement_session_text();
+    const struct ls_engines_conversion c = ls_engines_convert(&text, ls_session_default_engine());
+
+    free(c.text);
+    return c.other[0] != '\0';
+}
 
 static void read_tables(const struct ls_provider *p, struct ls_local_toi *t)
 {
     struct ls_definitions d;
 
     ls_definitions_read(p->server.data_dir, t->note, t->note_size, &d);
-    t->facts.may_use_sequence = !d.known || d.uses_sequences || ls_refuse_names_sequence();
-    t->facts.alters_own_rows = t->facts.command == LS_COMMAND_ALTER_TABLE && d.has_own_rows;
+    if (t->facts.command != LS_COMMAND_PLAIN && t->facts.command != LS_COMMAND_RENAME_TABLE) {
+        t->facts.may_use_sequence = !d.known || d.uses_sequences || ls_refuse_names_sequence();
+    }
+    t->facts.uses_other_engine = d.has_own_rows || asks_for_other_engine();
+}
+
+static bool drops_tables(void)
+{
+    const struct ls_server_text *text = ls_session_text();
+
+    return text != NULL && ls_statement_drops_tables(text->str, text->length);
 }
 
 /* The server refuses to change a log table while it logs there, which each node decides itself. */
@@ -60,7 +84,8 @@ void ls_evidence_before(struct ls_provider *p, const wsrep_key_t *keys, size_t c
         t->note = ls_note_make(keys, count, (uint8_t)ls_ddl_repeat_of(f), &t->note_size);
     }
     if (command == LS_COMMAND_CREATE_TABLE || command == LS_COMMAND_ALTER_TABLE ||
-        command == LS_COMMAND_MAINTAIN || command == LS_COMMAND_TRUNCATE) {
+        command == LS_COMMAND_MAINTAIN || command == LS_COMMAND_TRUNCATE ||
+        command == LS_COMMAND_RENAME_TABLE || (command == LS_COMMAND_PLAIN && drops_tables())) {
         read_tables(p, t);
     }
     t->flags = ls_ddl_needs_holding(f) || (command != LS_COMMAND_UNKNOWN && names_log_table(t)) ||
