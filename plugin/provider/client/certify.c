@@ -332,7 +332,8 @@ static wsrep_status_t certify(struct ls_provider *p, struct ls_trx *trx, wsrep_c
     if (rc != WSREP_OK) {
         return rc;
     }
-    if (ls_table_fence_refuses_commit(p, trx, fragment, ls_client_replace_table())) {
+    if (ls_table_fence_refuses_commit(p, trx, fragment, ls_client_replace_table()) ||
+        ls_client_replace_refuses_commit(p, trx)) {
         return WSREP_TRX_FAIL;
     }
     if ((flags & LS_WS_TRX_END) != 0 && !ls_source_position_attach(trx->builder)) {

@@ -63,6 +63,9 @@ static void before_send(struct ls_submission *s)
     }
     seen = ls_stream_tables_last_seen(&p->streams.tables, trx->scan_seen, seen);
     seen = ls_table_fence_limit_seen(p, trx, seen);
+    if (trx->most_seen > 0 && trx->most_seen < seen) {
+        seen = trx->most_seen;
+    }
     if (trx->ids_seen < seen && ls_generated_ids_are_overtaken(&trx->id_tables, trx->id)) {
         seen = trx->ids_seen; /* so that certification compares the ids */
     }

@@ -46,6 +46,7 @@ void ls_replacements_meet(struct ls_provider *p, int64_t seqno, const void *note
 {
     ls_mutex_lock(&p->lock);
     for (struct ls_replacement *r = p->data.replacements; r != NULL; r = r->next) {
+        r->is_referenced = r->is_referenced || links(r, note, size, false);
         if (r->superseded && r->linked == seqno) {
             r->linked = 0; /* it has not needed the old table: CREATE OR REPLACE TABLE ... LIKE */
         } else if (!r->superseded && r->linked == 0 && links(r, note, size, misses)) {

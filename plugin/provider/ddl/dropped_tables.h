@@ -20,6 +20,7 @@ struct ls_replacement {
     int64_t
         linked; /* the first statement that has missed the table and involves another; 0: none */
     int64_t drop_seqno; /* of its DROP TABLE; 0: none is ordered */
+    bool is_referenced; /* a statement has named it beside another table, as a foreign key does */
     bool superseded;    /* a later statement replaces the table */
     bool abandoned;     /* its client has gone on */
 };

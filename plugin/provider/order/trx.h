@@ -128,7 +128,8 @@ struct ls_trx {
     struct ls_commit_plan plan; /* from its entry into the commit order on */
     bool fenced;                /* owned by ddl/origin/table_fence.c, like the next */
     int64_t fence_seen;
-    bool lost_fragments;  /* a TOI statement has aborted it, so the server has removed them */
+    int64_t most_seen;   /* bounds the last_seen of a replacement (ddl/origin/replace.h); 0: none */
+    bool lost_fragments; /* a TOI statement has aborted it, so the server has removed them */
     bool has_met_replica; /* this node was one when the server passed events, which are left out */
     bool may_lack_rows;   /* InnoDB may have taken back rows whose events stay (client/guard.h) */
     enum ls_rc append_rc; /* the first failure to add a key or data to `builder` */

@@ -35,6 +35,13 @@ for case in "merged:INSERT INTO merged VALUES (2, 0)" "parts:INSERT INTO parts V
 done
 expect_same "  and no node has changed" "1 1 0/1 1 0" "$(both "SELECT COUNT(*) FROM merged; SELECT COUNT(*) FROM shown WHERE v = 0; SELECT COUNT(*) FROM fired")"
 
+must on_each "INSERT INTO parts VALUES (1)"
+expect "refused: TRUNCATE PARTITION" fails "ALTER TABLE parts TRUNCATE PARTITION ALL" "Table 't.parts' is not in InnoDB.*was not emptied"
+for replacement in "CREATE OR REPLACE TABLE i ENGINE=CSV" "SET default_storage_engine = ARCHIVE; CREATE OR REPLACE TABLE i"; do
+    expect "refused: $replacement SELECT" fails "$replacement SELECT 2 id" InnoDB
+done
+expect_same "  before any table is emptied" "1 1 0/1 1 0" "$(both "SELECT * FROM parts, i")"
+
 expect "temporary tables, logs, statistics and routines are written" on 1 "
     CREATE TEMPORARY TABLE own ENGINE=Aria SELECT * FROM i; UPDATE own SET v = 2; DELETE FROM own; TRUNCATE own;
     CREATE TEMPORARY TABLE heap (id INT) ENGINE=MEMORY; INSERT INTO heap SELECT seq % 3 FROM seq_1_to_9 GROUP BY 1;

@@ -63,11 +63,20 @@ static bool takes_no_rows(const struct ls_table_name *n, char engine[LS_ENGINE_N
            !ls_server_replicates_engine(engine);
 }
 
+static bool truncates(const struct ls_statement *st)
+{
+    struct ls_lexer s = st->body;
+
+    return st->verb == LS_VERB_TRUNCATE ||
+           (st->verb == LS_VERB_ALTER && st->target == LS_ON_TABLE &&
+            ls_lexer_seek_outer(&s, "TRUNCATE PARTITION"));
+}
+
 static bool is_refused(const struct ls_statement *st, const struct ls_table_name *n)
 {
     char engine[LS_ENGINE_NAME_SIZE];
 
-    if (st->verb == LS_VERB_TRUNCATE) {
+    if (truncates(st)) {
         return takes_no_rows(n, engine);
     }
     return n->table[0] != '\0' && ls_server_skips_unique_checks() && takes_no_rows(n, engine) &&
@@ -76,7 +85,7 @@ static bool is_refused(const struct ls_statement *st, const struct ls_table_name
 
 static bool empties(const struct ls_statement *st)
 {
-    return st->verb == LS_VERB_TRUNCATE ||
+    return truncates(st) ||
            ((st->verb == LS_VERB_DROP || (st->verb == LS_VERB_CREATE && st->or_replace)) &&
             (st->target == LS_ON_TABLE || st->target == LS_ON_DATABASE));
 }

@@ -12,6 +12,7 @@
 #include "plugin/provider/mariadb/server/sql/query_event.h"
 #include "plugin/provider/node/fatal.h"
 #include "plugin/provider/node/node.h"
+#include "plugin/provider/order/trx.h"
 #include "plugin/records/facts.h"
 #include "plugin/records/step.h"
 
@@ -205,6 +206,19 @@ void ls_client_replace_fails_early(struct ls_provider *p)
 const struct ls_table_name *ls_client_replace_table(void)
 {
     return local.open != NULL ? &local.open->name : NULL;
+}
+
+/* A statement that this node has not begun by now conflicts with the table's key instead. */
+bool ls_client_replace_refuses_commit(struct ls_provider *p, struct ls_trx *trx)
+{
+    if (local.open == NULL) {
+        return false;
+    }
+    trx->most_seen = ls_monitor_position(&p->apply_order);
+    ls_mutex_lock(&p->lock);
+    const bool refuses = local.open->is_referenced;
+    ls_mutex_unlock(&p->lock);
+    return refuses;
 }
 
 void ls_client_replace_replays(struct ls_provider *p)

@@ -7,6 +7,7 @@
 
 struct ls_provider;
 struct ls_table_name;
+struct ls_trx;
 
 /* release: for a transaction that the server has ended without a word to the provider. */
 void ls_client_replace_init(struct ls_provider *p, void (*release)(struct ls_provider *p));
@@ -24,6 +25,10 @@ void ls_client_replace_fails_early(struct ls_provider *p);
 
 /* The table that this thread's statement replaces, or NULL. An empty name stands for any. */
 const struct ls_table_name *ls_client_replace_table(void);
+
+/* Before this thread's write-set is sent. True: it must fail with a deadlock error, because a new
+ * foreign key may keep the other nodes from dropping the old table. */
+bool ls_client_replace_refuses_commit(struct ls_provider *p, struct ls_trx *trx);
 
 /* Before this thread's transaction is replayed, with all earlier seqnos applied. A replacement has
  * released its lock meanwhile, so one of those may have missed its table. */
