@@ -23,6 +23,7 @@
  * lock, in a causal read, or through its application. After this time that is assumed. */
 #define PATIENCE_US 10000000
 #define SEQUENCE_PATIENCE_US 2000000
+#define SYSTEM_TABLE_PATIENCE_US 2000000
 
 struct ls_deadlocks {
     struct ls_provider *p;
@@ -36,7 +37,7 @@ struct search {
     struct ls_provider *p;
     int64_t seqno; /* the first one that is not applied */
     int64_t waited_us;
-    const struct ls_table_lock *sender; /* a lock of the stream that is being checked */
+    const struct ls_table_lock *sender; /* a lock of the connection that is being checked */
     bool found;
 };
 
@@ -146,6 +147,42 @@ static void check_stream(struct search *s, const struct ls_table_lock *lock)
     }
 }
 
+static bool is_granted_on_same_table(const struct search *s, const struct ls_table_lock *lock)
+{
+    return lock->granted && lock->db != NULL && table_of(lock) == table_of(s->sender);
+}
+
+static void find_weaker_lock(void *arg, const struct ls_table_lock *lock)
+{
+    struct search *s = arg;
+
+    s->found |= lock->connection == s->sender->connection && is_granted_on_same_table(s, lock);
+}
+
+/* The server's graph lacks the waits for the locks of Aria, so the holder seems to be running. */
+static void yield_to_holder(void *arg, const struct ls_table_lock *lock)
+{
+    struct search *s = arg;
+    unsigned long id;
+
+    s->found = s->found || (is_granted_on_same_table(s, lock) &&
+                            ls_lock_holder_has_priority(lock->connection) &&
+                            !ls_lock_waits_holder(lock->connection, &id) &&
+                            ls_lock_waits_yield(s->sender->connection, lock->connection));
+}
+
+static void check_system_table(struct search *s, const struct ls_table_lock *lock)
+{
+    s->sender = lock;
+    if (s->waited_us >= SYSTEM_TABLE_PATIENCE_US && strcmp(lock->db, "mysql") == 0 &&
+        finds(s, find_weaker_lock) && finds(s, yield_to_holder)) {
+        ls_warn("Deadlock on table mysql.%s: replication waits at seqno %lld for connection %lu, "
+                "which is altering that table. Its statement gets error 1213. If it came from "
+                "mariadb-upgrade, run mariadb-upgrade --force on this node",
+                lock->table, (long long)s->seqno, lock->connection_id);
+    }
+}
+
 /* The statement of lockstepctl alter has its own guard (ddl/change_guard.h). */
 static bool must_yield(void *arg, void *blocker, void *holder)
 {
@@ -164,6 +201,8 @@ static void check_lock(void *arg, const struct ls_table_lock *lock)
     if (!ls_lock_holder_has_priority(lock->connection)) {
         if (lock->granted && lock->db != NULL) {
             check_stream(s, lock);
+        } else if (lock->db != NULL) {
+            check_system_table(s, lock);
         }
     } else if (!lock->granted && ls_lock_waits_break(lock->connection, must_yield, s, &id)) {
         ls_info("Replication waits at seqno %lld for connection %lu, whose statement (such as LOCK "

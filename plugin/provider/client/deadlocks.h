@@ -8,6 +8,8 @@
  *   The stream is BF-aborted.
  * - A session sends a fragment under LOCK TABLES, for which an applier waits. Its connection is
  *   closed, for the reason that locked.h gives.
+ * - An ALTER TABLE of mariadb-upgrade has locked a system table in Aria, and waits for the metadata
+ *   lock of a statement such as GRANT, which needs that table. The ALTER TABLE gets error 1213.
  *
  * A thread looks for them only while the apply order is stalled. */
 #ifndef LS_PROVIDER_CLIENT_DEADLOCKS_H

@@ -157,3 +157,25 @@ bool ls_lock_waits_break(void *waiter, ls_lock_must_yield *must_yield, void *ctx
     *blocker_id = v.found_id;
     return v.found;
 }
+
+/* As above, the server holds the latch of the awaited lock. */
+static bool yield_edge(struct visitor *v, void *context)
+{
+    v->found = v->depth < BLOCKER_DEPTH && context == v->wanted &&
+               !ls_symbols.end_wait(v->ctx, LS_MDL_WAIT_VICTIM);
+    return v->found;
+}
+
+bool ls_lock_waits_yield(void *waiter, void *holder)
+{
+    static const struct visitor_calls calls = {enter_node, leave_node, yield_edge};
+
+    if (!ls_lock_waits_known() || ls_symbols.end_wait == NULL) {
+        return false;
+    }
+    void *context = ls_symbols.lock_context(waiter);
+    struct visitor v = {.calls = &calls, .wanted = ls_symbols.lock_context(holder), .ctx = context};
+
+    ls_symbols.visit_waits(context, &v);
+    return v.found;
+}

@@ -27,5 +27,8 @@ typedef bool ls_lock_must_yield(void *ctx, void *blocker, void *holder);
  */
 bool ls_lock_waits_break(void *waiter, ls_lock_must_yield *must_yield, void *ctx,
                          unsigned long *blocker_id);
+/* Makes `waiter` the victim of a deadlock if `holder` is directly in its way. Returns whether it
+ * is. */
+bool ls_lock_waits_yield(void *waiter, void *holder);
 
 #endif
