@@ -173,6 +173,14 @@ expect "and keeps the copy" is_copying 1
 expect "another change replaces it" ctl_exits 0 2 alter t.a "ADD INDEX (n)"
 expect "and says so" ctl_said "Removed the unfinished copy of an earlier run: FORCE"
 
+must rows_table a 100
+must alter_until "^RENAME TABLE" 1 1 t.a FORCE --method=copy
+must run 2 "TRUNCATE a"
+must alter_signal CONT
+expect "a TRUNCATE just before the rename is reported" alter_ends 1
+expect "  with what to do" grep -q "truncated or rebuilt the table, just before the rename" "$LS_WORK/alter.err"
+must run 1 "DROP TABLE $(our_tables 1 _kept)"
+
 # The states in which a run is killed just before and just after its rename.
 must rows_table a 100
 must alter_slowly 1 t.a "MODIFY n SMALLINT"

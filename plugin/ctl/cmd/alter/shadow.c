@@ -132,13 +132,42 @@ bool ls_alter_shadow_settle(struct ls_alter_job *j)
             (!old || shadow || ls_alter_job_enter(j, LS_ALTER_DONE)));
 }
 
+/* InnoDB's ids of a table and its partitions stay when it is renamed, and rise when it is
+ * truncated. */
+struct ids {
+    const struct ls_ctl_node *node; /* each has its own */
+    int64_t sum;                    /* 0: unknown, as without the PROCESS privilege */
+};
+
+static struct ids read_ids(struct ls_alter_run *r, const char *name)
+{
+    json_auto_t *rows = ls_ctl_rows(
+        r->node,
+        "SELECT SUM(TABLE_ID) AS ids FROM information_schema.INNODB_SYS_TABLES"
+        " WHERE BINARY SUBSTRING_INDEX(NAME, '#', 1) ="
+        " CONCAT(BINARY CONVERT('%s' USING filename), '/', BINARY CONVERT('%s' USING filename))",
+        r->db, name);
+
+    return (struct ids){r->node, ls_ctl_json_number(json_array_get(rows, 0), "ids", 0)};
+}
+
+static bool was_not_truncated(struct ls_alter_run *r, const struct ids *before)
+{
+    const struct ids now = read_ids(r, r->names.old);
+
+    return now.node != before->node || now.sum == 0 || before->sum == 0 || now.sum == before->sum ||
+           ls_alter_stop(r, LS_ALTER_IMPOSSIBLE,
+                         "another statement has truncated or rebuilt the table");
+}
+
 /* No lock spans the last check and the rename. DDL in between has gone to the old table, which is
  * then kept under a name that no run removes. */
-static bool check_old_table(struct ls_alter_copy *c)
+static bool check_old_table(struct ls_alter_copy *c, const struct ids *before)
 {
     struct ls_alter_run *r = c->run;
 
-    if (ls_alter_is_unchanged(c, r->names.old) && has_no_foreign_key(r, r->names.old)) {
+    if (ls_alter_is_unchanged(c, r->names.old) && has_no_foreign_key(r, r->names.old) &&
+        was_not_truncated(r, before)) {
         return true;
     }
     if (r->end == LS_ALTER_IMPOSSIBLE &&
@@ -180,10 +209,13 @@ bool ls_alter_shadow_swap(struct ls_alter_copy *c)
     bool ok = carry_counter(r) && ls_alter_exec(r, "update the index statistics",
                                                 "ANALYZE TABLE `%s`.`%s`", r->db, r->names.shadow);
 
+    struct ids before = {0};
+
     for (int i = 1; ok && c->job->phase != LS_ALTER_DONE; i++) {
+        before = read_ids(r, r->table);
         ok = try_rename(c, i == RENAME_ATTEMPTS);
     }
-    return ok && check_old_table(c);
+    return ok && check_old_table(c, &before);
 }
 
 /* A rename that an earlier attempt has sent may still arrive, and must not find the triggers gone.
