@@ -15,7 +15,8 @@ must cluster_launch
 must sql 1 "CREATE DATABASE t; CREATE TABLE t.source (id INT PRIMARY KEY); INSERT INTO t.source VALUES (1)"
 
 twice="(id INT PRIMARY KEY) SELECT 1 AS id UNION ALL SELECT 1"
-slow="(id INT PRIMARY KEY) SELECT 7 + GET_LOCK('go', 300) AS id FROM t.source"
+# A lock with this prefix is local, so it is granted also while its node applies nothing.
+slow="(id INT PRIMARY KEY) SELECT 7 + GET_LOCK('lockstep-go', 300) AS id FROM t.source"
 old() { must sql 1 "SET NAMES utf8; CREATE OR REPLACE TABLE t.$1 (id INT PRIMARY KEY); INSERT INTO t.$1 VALUES (5)"; }
 # ids TABLE NODE...: its row on each node, or the error.
 ids() {
@@ -33,7 +34,7 @@ begin() {
     old r
     must wait_until 20 counts 1 "$1" t.r
     session_open gate "$1"
-    must session gate "DO GET_LOCK('go', 0)"
+    must session gate "DO GET_LOCK('lockstep-go', 0)"
     session_open client "$1"
     session_send client "SET wsrep_retry_autocommit = 0; CREATE OR REPLACE TABLE t.r $slow"
     must wait_until 20 is_waiting "$1"
