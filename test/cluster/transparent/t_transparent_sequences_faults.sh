@@ -31,6 +31,7 @@ expect "their rows are equal" rows_are_equal "1 2 3" s n
 
 must session_open locker 1
 must session_open drawer 1
+must session drawer "SET wsrep_sync_wait = 0" # or its statements would wait before they draw
 must session locker "CREATE TABLE t.held (id INT PRIMARY KEY); LOCK TABLES t.held READ"
 must in_t 2 "INSERT INTO held VALUES (1)"
 must wait_until 30 eval "sql 1 'SHOW PROCESSLIST' | grep -q 'metadata lock'"
