@@ -267,7 +267,7 @@ static enum ls_rc prepare_table(struct ls_undo_plan *p, struct ls_undo_table *t,
         ls_undo_warn(
             p,
             "%s.%s has no primary key. Rows are found by all their values, which can take a scan "
-            "for each, on every node. Do not undo this twice: that could change a duplicate",
+            "for each, on every node",
             t->db, t->name);
     }
     return LS_OK;

@@ -2,6 +2,10 @@
 #include "plugin/ctl/cmd/undo/column_scope.h"
 
 #include "wsrep/base/alloc.h"
+#include "wsrep/base/hash.h"
+
+#include <inttypes.h>
+#include <stdio.h>
 
 static void add_tie(struct ls_undo_table *t, const char *text, size_t result)
 {
@@ -82,4 +86,21 @@ void ls_undo_scope(const struct ls_undo_table *t, const struct ls_value *before,
     for (size_t i = 0; i < t->column_count; i++) {
         scope[i] |= t->traits[i] == LS_UNDO_KEY;
     }
+}
+
+struct ls_ctl_short ls_undo_row_name(const struct ls_undo_table *t, const struct ls_value *image)
+{
+    uint64_t hash = (uintptr_t)t;
+    struct ls_ctl_short name;
+
+    for (size_t i = 0; i < t->column_count; i++) {
+        if (t->has[LS_UNDO_KEY] ? t->traits[i] == LS_UNDO_KEY : t->traits[i] != LS_UNDO_GENERATED) {
+            bool set = image[i].state == LS_VALUE_SET;
+
+            hash =
+                ls_hash64_seeded(set ? image[i].bytes : NULL, set ? image[i].size : 0, hash + set);
+        }
+    }
+    snprintf(name.text, sizeof(name.text), "%016" PRIx64, hash);
+    return name;
 }

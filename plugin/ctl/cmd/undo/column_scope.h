@@ -18,4 +18,7 @@ void ls_undo_scope_prepare(struct ls_undo_table *t, const json_t *checks);
 void ls_undo_scope(const struct ls_undo_table *t, const struct ls_value *before,
                    const struct ls_value *after, bool keeps_stamps, bool *scope);
 
+/* Returns a name for the row of this image: by its key, or else by all that it stores. */
+struct ls_ctl_short ls_undo_row_name(const struct ls_undo_table *t, const struct ls_value *image);
+
 #endif

@@ -316,5 +316,6 @@ void ls_undo_plan_free(struct ls_undo_plan *p)
     json_decref(p->warnings);
     json_decref(p->sessions);
     json_decref(p->opened);
+    json_decref(p->copies);
     ls_spool_close(&p->spool);
 }

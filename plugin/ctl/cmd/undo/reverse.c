@@ -10,6 +10,7 @@
 #include "plugin/ctl/cluster/binlog_statement.h"
 #include "plugin/ctl/cmd/undo/column_scope.h"
 #include "plugin/ctl/cmd/undo/conflicts.h"
+#include "plugin/ctl/cmd/undo/duplicates.h"
 #include "plugin/ctl/cmd/undo/plan.h"
 #include "wsrep/base/alloc.h"
 
@@ -37,7 +38,7 @@ struct reversal {
     struct ls_undo_plan *plan;
     struct ls_ctl_node *node, *reader;
     bool stopped, was_rejected;
-    json_t *left; /* has the row_name() of each row that has conflicted */
+    json_t *left; /* has the ls_undo_row_name() of each row that has conflicted */
 
     /* The row event at hand. */
     int64_t seqno;
@@ -81,31 +82,12 @@ static void refuse_for_error(struct reversal *r, const struct ls_ctl_node *n)
 
 /* ---- comparing ---- */
 
-/* Stands for the row of this image: by its key, or else by all that it stores. */
-static struct ls_ctl_short row_name(const struct reversal *r, const struct ls_value *image)
-{
-    const struct ls_undo_table *t = r->table;
-    uint64_t hash = (uintptr_t)t;
-    struct ls_ctl_short name;
-
-    for (size_t i = 0; i < r->map.count; i++) {
-        if (t->has[LS_UNDO_KEY] ? t->traits[i] == LS_UNDO_KEY : t->traits[i] != LS_UNDO_GENERATED) {
-            bool set = image[i].state == LS_VALUE_SET;
-
-            hash =
-                ls_hash64_seeded(set ? image[i].bytes : NULL, set ? image[i].size : 0, hash + set);
-        }
-    }
-    snprintf(name.text, sizeof(name.text), "%016" PRIx64, hash);
-    return name;
-}
-
 /* What is there now may be a client's own write, and equal an older image only by chance. */
 static bool has_left_row(struct reversal *r, const struct row *rows, size_t count)
 {
     for (size_t i = 0; json_object_size(r->left) > 0 && i < count; i++) {
         load_row(r, &rows[i]);
-        if (json_object_get(r->left, row_name(r, r->after).text) != NULL) {
+        if (json_object_get(r->left, ls_undo_row_name(r->table, r->after).text) != NULL) {
             return true;
         }
     }
@@ -142,7 +124,9 @@ static enum outcome compare(struct reversal *r, const char *where, size_t count)
 
         return absent || count_matches(r, r->node, where, "") == 0 ? REVERSED : CHANGED;
     }
-    if (count_matches(r, r->node, where, "") != count) {
+    /* Without a key, a batch has one row. */
+    if (ls_undo_duplicates_are_fewer(r->plan, r->table, r->after) ||
+        count_matches(r, r->node, where, "") != count) {
         return CHANGED;
     }
     return guard->size == 0 || count_matches(r, r->node, where, guard->text) == count ? REVERSED
@@ -305,8 +289,8 @@ static void settle_row(struct reversal *r, const struct row *row, enum outcome o
     struct ls_undo_conflict c = {r->seqno,  r->table, &r->map,         r->rows.kind,
                                  r->before, r->after, reasons[outcome]};
 
-    json_object_set_new(r->left, row_name(r, r->before).text, json_null());
-    json_object_set_new(r->left, row_name(r, r->after).text, json_null());
+    json_object_set_new(r->left, ls_undo_row_name(r->table, r->before).text, json_null());
+    json_object_set_new(r->left, ls_undo_row_name(r->table, r->after).text, json_null());
     r->stopped = !ls_undo_conflicts_add(r->plan, &c);
 }
 

@@ -5,6 +5,7 @@
 #include "plugin/ctl/cluster/binlog_statement.h"
 #include "plugin/ctl/cmd/undo/checks.h"
 #include "plugin/ctl/cmd/undo/conflicts.h"
+#include "plugin/ctl/cmd/undo/duplicates.h"
 #include "plugin/ctl/cmd/undo/reverse.h"
 #include "plugin/ctl/schema/name_case.h"
 
@@ -138,8 +139,7 @@ static enum ls_ctl_exit commit(struct undo *u)
     }
     return ls_ctl_fail(LS_CTL_FAILED,
                        "The commit has failed: %s. Either all rows were taken back or none; "
-                       "'lockstepctl log' shows which. If each table has a primary key, it is safe "
-                       "to run the undo again",
+                       "'lockstepctl log' shows which. It is safe to run the undo again",
                        n->error);
 }
 
@@ -149,6 +149,9 @@ static enum ls_ctl_exit execute(struct undo *u)
 {
     struct ls_error err = {0};
 
+    if (ls_undo_duplicates_count(&u->plan, &u->source, &u->schema, &err) != LS_OK) {
+        return fail(&err);
+    }
     if (!ls_send_begin(u->writer)) {
         return ls_ctl_fail(LS_CTL_FAILED, "Nothing was changed: %s", u->writer->error);
     }
