@@ -182,11 +182,10 @@ enum ls_rc ls_transfer_rows(struct ls_ctl_node *from, const struct ls_ctl_layout
         rc = ls_error_set(err, LS_E_IO, "cannot check the copy of %s: %.300s", table->name,
                           to->error);
     } else if (rc == LS_OK && !ls_ctl_sum_same(&wanted, &found)) {
-        rc = ls_error_set(
-            err, LS_E_CORRUPT,
-            "the copy of %s has other values, as when a generated column depends on "
-            "the time zone, or an ENUM has a character of four bytes. Restore with --datadir",
-            table->name);
+        rc = ls_error_set(err, LS_E_CORRUPT,
+                          "the copy of %s has other values, as when a generated column depends on "
+                          "the time zone. Restore with --datadir",
+                          table->name);
     }
     ls_ctl_buf_free(&t.select);
     ls_ctl_buf_free(&t.insert);

@@ -1,6 +1,7 @@
 /* See definition.h. */
 #include "plugin/ctl/cmd/restore/definition.h"
 
+#include "plugin/ctl/cmd/restore/exact_values.h"
 #include "plugin/ctl/cmd/restore/stored_text.h"
 #include "plugin/ctl/schema/foreign_keys.h"
 #include "plugin/sql/lexer.h"
@@ -90,19 +91,21 @@ static bool split_trigger(json_t *trigger, const char *text)
     return s.size > 0;
 }
 
-/* In UTF-8. The server's conversion would lose what a client of utf8mb3 has sent beyond that. */
+/* In UTF-8. The server's conversion would lose what is beyond utf8mb3 in a table's expressions, and
+ * what a client of utf8mb3 has sent beyond that. */
 static char *show_create(struct ls_ctl_node *n, const char *db, const char *name,
                          const json_t *trigger)
 {
-    if (trigger != NULL && ls_stored_is_utf8(trigger)) {
+    if (trigger == NULL) {
+        return ls_stored_read(n, "TABLE", db, name, 1);
+    }
+    if (ls_stored_is_utf8(trigger)) {
         return ls_stored_read(n, "TRIGGER", db, name, 2);
     }
-    LS_AUTO_RESULT MYSQL_RES *result = ls_ctl_query(
-        n, "SHOW CREATE %s `%s`.`%s`", trigger != NULL ? "TRIGGER" : "TABLE", db, name);
+    LS_AUTO_RESULT MYSQL_RES *result = ls_ctl_query(n, "SHOW CREATE TRIGGER `%s`.`%s`", db, name);
     MYSQL_ROW row = result != NULL ? mysql_fetch_row(result) : NULL;
 
-    return result != NULL ? ls_ctl_format("%s", row != NULL ? row[trigger != NULL ? 2 : 1] : "")
-                          : NULL;
+    return result != NULL ? ls_ctl_format("%s", row != NULL ? row[2] : "") : NULL;
 }
 
 /* Of the table, or of one of its triggers. */
@@ -161,11 +164,13 @@ enum ls_rc ls_blueprint_read(struct ls_ctl_node *n, const char *db, const char *
         return ls_error_set(err, LS_E_INVAL, "there was no table %s.%s at that point", db, name);
     }
     if (kind != NULL && strcmp(kind, "InnoDB") != 0) {
-        return ls_error_set(err, LS_E_INVAL, "%s.%s is no plain InnoDB table (%s). %s", db, name,
-                            kind,
-                            strcmp(kind, "VIEW") == 0 || strcmp(kind, "SEQUENCE") == 0
-                                ? "--table 'DB.*' restores it"
-                                : "Restore with --datadir, and dump it from there");
+        return ls_error_set(
+            err, LS_E_INVAL, "%s.%s is no plain InnoDB table (%s). %s", db, name, kind,
+            strcmp(kind, "VIEW") == 0 || strcmp(kind, "SEQUENCE") == 0
+                ? "--table 'DB.*' restores it"
+            : strcmp(kind, "SYSTEM VERSIONED") == 0
+                ? "Restore with --datadir, and dump it from there with --dump-history"
+                : "Restore with --datadir, and dump it from there");
     }
     return kind != NULL && read_parts(n, out, db, name)
                ? LS_OK
@@ -263,50 +268,17 @@ static bool add_trigger(struct ls_ctl_node *n, const char *table, const json_t *
     return text != NULL && ls_stored_execute(n, t, text);
 }
 
-/* A temporary table with only that column keeps its default, which a row then shows. */
-static bool copy_default(const struct ls_blueprint *b, struct ls_ctl_node *from,
-                         const json_t *column, struct ls_ctl_node *to, const char *table)
+bool ls_blueprint_create(const struct ls_blueprint *b, struct ls_ctl_node *from,
+                         struct ls_ctl_node *to, const char *table)
 {
-    const char *db = b->layout.db, *name = ls_ctl_json_get(column, "name");
-    LS_AUTO char *value =
-        ls_ctl_exec(from,
-                    "CREATE OR REPLACE TEMPORARY TABLE `%s`.`_restoring_` SELECT `%s` FROM "
-                    "`%s`.`%s` LIMIT 0",
-                    db, name, db, b->layout.name) &&
-                ls_ctl_exec(from, "INSERT INTO `%s`.`_restoring_` VALUES ()", db)
-            ? ls_ctl_value(from, "SELECT HEX(`%s`) FROM `%s`.`_restoring_`", name, db)
-            : NULL;
-    bool set = value != NULL && ls_ctl_exec(to, "ALTER TABLE `%s` ALTER `%s` SET DEFAULT _%s X'%s'",
-                                            table, name, ls_ctl_json_get(column, "charset"), value);
+    LS_AUTO_BUF struct ls_ctl_buf body = {0};
 
-    if (value == NULL) {
-        snprintf(to->error, sizeof(to->error), "cannot read the default of %.200s: %.400s", name,
+    if (!ls_exact_values_add(from, &b->layout, b->body.text, &body)) {
+        snprintf(to->error, sizeof(to->error), "cannot read its definition in the backup: %.400s",
                  from->error);
+        return false;
     }
-    return set;
-}
-
-bool ls_blueprint_mend_defaults(const struct ls_blueprint *b, struct ls_ctl_node *from,
-                                struct ls_ctl_node *to, const char *table)
-{
-    static const char inexact[] =
-        "DATA_TYPE IN ('char', 'varchar', 'binary', 'varbinary')"
-        " AND COLUMN_DEFAULT REGEXP '^''([^'']|'''')*''$' AND LOCATE('?', COLUMN_DEFAULT) > 0";
-    json_auto_t *columns = ls_ctl_rows(
-        from,
-        "SELECT COLUMN_NAME AS name,"
-        " COALESCE(CHARACTER_SET_NAME, 'binary') AS charset FROM information_schema.COLUMNS"
-        " WHERE TABLE_SCHEMA = '%s' AND TABLE_NAME = '%s' AND %s",
-        b->layout.db, b->layout.name, inexact);
-    bool done = columns != NULL;
-
-    if (!done) {
-        snprintf(to->error, sizeof(to->error), "cannot read the defaults: %.400s", from->error);
-    }
-    for (size_t i = 0; done && i < json_array_size(columns); i++) {
-        done = copy_default(b, from, json_array_get(columns, i), to, table);
-    }
-    return done;
+    return ls_ctl_exec(to, "CREATE TABLE `%s` %s", table, body.text);
 }
 
 bool ls_blueprint_attach(struct ls_blueprint *b, struct ls_ctl_node *n, const char *table,

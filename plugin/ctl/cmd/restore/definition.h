@@ -25,10 +25,9 @@ void ls_blueprint_free(struct ls_blueprint *b);
 
 /* These work on a table of n's default database. False: see n->error. */
 
-/* A definition's text may have ? for a character beyond utf8mb3 in a default.
- * Gives the table on `to` the exact ones of the table on `from`, which b was read from. */
-bool ls_blueprint_mend_defaults(const struct ls_blueprint *b, struct ls_ctl_node *from,
-                                struct ls_ctl_node *to, const char *table);
+/* Creates the table on `to`, without foreign keys and triggers. b was read from `from`. */
+bool ls_blueprint_create(const struct ls_blueprint *b, struct ls_ctl_node *from,
+                         struct ls_ctl_node *to, const char *table);
 /* Adds the foreign keys and triggers, with names that suit a table called `named_for` and are
  * free. A key of the table to itself stays one; the others keep their parents. */
 bool ls_blueprint_attach(struct ls_blueprint *b, struct ls_ctl_node *n, const char *table,

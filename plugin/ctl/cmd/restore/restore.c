@@ -8,6 +8,7 @@
 #include "plugin/ctl/cmd/restore/tables.h"
 #include "plugin/ctl/host/option_effect.h"
 #include "plugin/ctl/os/folder.h"
+#include "plugin/sql/local_writes.h"
 #include "sst/state/recovery_marks.h"
 #include "wsrep/base/assert.h"
 #include "wsrep/os/file.h"
@@ -156,12 +157,38 @@ static enum ls_rc mark_restored(const struct restore *r, struct ls_error *err)
     return ls_folder_give(r->datadir, r->datadir, err);
 }
 
+/* Only `refuse` rules out, in every cluster format, writes to such tables that the log lacks. The
+ * query opens no table, which for FEDERATED would reach its server. */
+static enum ls_rc warn_of_other_engines(const struct ls_rebuild *r, struct ls_error *err)
+{
+    if (r->route.settings.other_engines == LS_ENGINES_REFUSE) {
+        return LS_OK;
+    }
+    json_auto_t *tables = ls_ctl_rows(
+        r->server.node,
+        "SELECT TABLE_SCHEMA AS db, TABLE_NAME AS name, ENGINE AS engine"
+        " FROM information_schema.TABLES WHERE ENGINE <> 'InnoDB' AND TABLE_SCHEMA NOT IN"
+        " ('mysql', 'sys', 'information_schema', 'performance_schema') ORDER BY 1, 2");
+
+    LS_EACH_JSON (table, tables) {
+        const char *engine = ls_ctl_json_get(table, "engine");
+
+        if (ls_local_write_engine_keeps_rows(engine)) {
+            ls_ctl_warn("%s.%s is in %s, whose rows are not replicated. What was written to it "
+                        "after the backup may be lost",
+                        ls_ctl_json_get(table, "db"), ls_ctl_json_get(table, "name"), engine);
+        }
+    }
+    return ls_check_query(tables != NULL, r->server.node, err);
+}
+
 static enum ls_rc fill_directory(struct restore *r, struct ls_error *err)
 {
     LS_AUTO char *mark = ls_ctl_format("%s/" LS_REBUILD_UNFINISHED, r->datadir);
     enum ls_rc rc = ls_file_replace(mark, "", 0, err);
 
     rc = rc != LS_OK ? rc : ls_rebuild_run(r->rebuild, r->datadir, err);
+    rc = rc != LS_OK ? rc : warn_of_other_engines(r->rebuild, err);
     rc = rc != LS_OK ? rc : ls_scratch_finish(&r->rebuild->server, &r->uuid, err);
     ls_scratch_close(&r->rebuild->server);
     rc = rc != LS_OK ? rc : ls_rebuild_untie(r->datadir, false, err);

@@ -352,8 +352,7 @@ static enum ls_rc stage_table(struct job *j, struct table *t, struct ls_error *e
     bool created =
         ls_ctl_exec(n, "CREATE DATABASE IF NOT EXISTS `%s` COLLATE '%s'", t->db, b->db_collation) &&
         ls_ctl_exec(n, "USE `%s`", t->db) &&
-        ls_ctl_exec(n, "CREATE TABLE `%s` %s", t->staged, b->body.text) &&
-        ls_blueprint_mend_defaults(b, j->rebuild->server.node, n, t->staged) &&
+        ls_blueprint_create(b, j->rebuild->server.node, n, t->staged) &&
         ls_blueprint_attach(b, n, t->staged, t->staged) && ls_blueprint_detach(b, n, t->staged);
     LS_TRY(query_result(created, j, t, err));
     LS_TRY(check_children(j, t, err));
