@@ -2,19 +2,19 @@
 #include "plugin/provider/node/fitness_rule.h"
 
 #define SECOND_US 1000000
-#define ASK_PEERS_US 500000
-#define CURRENT_US 1000000 /* a node that applies within this time can commit */
-#define LATE_US 3000000
-#define LINGER_US 10000000 /* a stall outlasts its clients, whom a proxy disconnects */
-#define STALL_US 5000000
-#define STALL_CAUSE_US 2000000
+#define ASK_PEERS_US 500000    /* a head of this age is compared with the peers */
+#define CURRENT_US 1000000     /* a node that applies within this time can commit */
+#define LATE_US 3000000        /* a node whose head has arrived so long ago applies late */
+#define LINGER_US 10000000     /* a stall outlasts its clients, whom a proxy disconnects */
+#define STALL_US 5000000       /* a node is stalled if its head has stood for so long, */
+#define STALL_CAUSE_US 2000000 /* and for so long for a cause on this node */
 #define THROTTLING_US 2000000
 #define OWN_DDL_US 15000000 /* on top of other DDL's time: its client must not lose the answer */
 #define SLOWEST_BYTES_PER_MS 128 /* of an applier that works */
-#define IN_USE_US 60000000 /* after a commit, where no proxy shows that the writer has clients */
-#define OUTRUN_US 30000000
-#define CATCH_UP_US 10000000
-#define REPAY_EVERY 4 /* a backlog must shrink by one for so many applied write-sets */
+#define IN_USE_US 60000000   /* after a commit, where no proxy shows that the writer has clients */
+#define OUTRUN_US 30000000   /* after two peers have finished the head, plus twice their time */
+#define CATCH_UP_US 10000000 /* the least time to catch up after work that excuses a lag */
+#define REPAY_EVERY 4        /* a backlog must shrink by one for so many applied write-sets */
 
 /* What the decisions share. */
 struct facts {
