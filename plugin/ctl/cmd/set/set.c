@@ -179,7 +179,10 @@ const struct ls_ctl_command ls_ctl_set_command = {
     .description =
         "Tries the values on one node, stores them in the cluster, and waits for the nodes. Absent "
         "and later nodes get them too, and they override the option files. One that needs a "
-        "restart is pending until then.\n\n"
+        "restart is pending until then:\n\n"
+        "    lockstepctl set max_connections=500 log.retention=P3D\n"
+        "    lockstepctl set --list\n"
+        "    lockstepctl set --reset max_connections\n\n"
         "It refuses settings that are not known to be safe on all nodes. Actions, and provider "
         "options of one machine such as `pc.weight`, hold only on this node, until it restarts.\n\n"
         "It needs `SUPER`, and to share a setting all rights on `mysql.lockstep_settings`. It "
