@@ -9,10 +9,13 @@
 #include "plugin/provider/mariadb/server/locks/lock_waits.h"
 #include "plugin/provider/mariadb/server/locks/table_locks.h"
 #include "plugin/provider/mariadb/server/schema/frm_file.h"
+#include "plugin/provider/mariadb/server/schema/table_cache.h"
 #include "plugin/provider/node/node.h"
+#include "plugin/sql/statement.h"
 
 #include "wsrep/base/alloc.h"
 #include "wsrep/base/logger.h"
+#include "wsrep/base/text.h"
 #include "wsrep/os/clock.h"
 
 #include <stdlib.h>
@@ -39,6 +42,8 @@ struct search {
     int64_t waited_us;
     const struct ls_table_lock *sender; /* a lock of the connection that is being checked */
     bool found;
+    struct ls_table_name *exclusive; /* the tables that DDL has to itself */
+    size_t exclusive_count;
 };
 
 static uint64_t name_hash(struct ls_piece db, struct ls_piece table)
@@ -193,6 +198,15 @@ static bool must_yield(void *arg, void *blocker, void *holder)
            (s->waited_us >= PATIENCE_US || ls_lock_holder_awaits_order(holder));
 }
 
+static void note_exclusive(struct search *s, const struct ls_table_lock *lock)
+{
+    s->exclusive = ls_resize(s->exclusive, (s->exclusive_count + 1) * sizeof(*s->exclusive));
+    struct ls_table_name *n = &s->exclusive[s->exclusive_count++];
+
+    ls_text_copy(n->db, sizeof(n->db), lock->db);
+    ls_text_copy(n->table, sizeof(n->table), lock->table);
+}
+
 static void check_lock(void *arg, const struct ls_table_lock *lock)
 {
     struct search *s = arg;
@@ -204,6 +218,8 @@ static void check_lock(void *arg, const struct ls_table_lock *lock)
         } else if (lock->db != NULL) {
             check_system_table(s, lock);
         }
+    } else if (lock->granted && lock->db != NULL && lock->type == LS_TABLE_LOCK_EXCLUSIVE) {
+        note_exclusive(s, lock);
     } else if (!lock->granted && ls_lock_waits_break(lock->connection, must_yield, s, &id)) {
         ls_info("Replication waits at seqno %lld for connection %lu, whose statement (such as LOCK "
                 "TABLES) is itself still waiting for a metadata lock. That statement starts again, "
@@ -224,6 +240,10 @@ static void check(struct ls_provider *p, int64_t seqno, int64_t waited_us)
     if (ls_table_locks_attach(&c)) {
         ls_table_locks_each(check_lock, &s);
     }
+    for (size_t i = 0; i < s.exclusive_count; i++) {
+        ls_table_cache_close_unused(s.exclusive[i].db, s.exclusive[i].table);
+    }
+    free(s.exclusive);
     ls_table_locks_detach(&c);
     ls_build_innodb_waits_check(p, seqno);
 }

@@ -11,6 +11,10 @@
  * - An ALTER TABLE of mariadb-upgrade has locked a system table in Aria, and waits for the metadata
  *   lock of a statement such as GRANT, which needs that table. The ALTER TABLE gets error 1213.
  *
+ * A transaction that ends inside a trigger releases its metadata locks before it closes its tables.
+ * DDL that gets the lock in between waits for ever for a table that lies in the cache. So the cache
+ * loses the tables that DDL has locked exclusively.
+ *
  * A thread looks for them only while the apply order is stalled. */
 #ifndef LS_PROVIDER_CLIENT_DEADLOCKS_H
 #define LS_PROVIDER_CLIENT_DEADLOCKS_H

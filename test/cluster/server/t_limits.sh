@@ -60,30 +60,28 @@ abort_sticks() {
 expect "after an abort inside a trigger, SET fails" wait_until 60 abort_sticks
 expect_same "  until a SELECT" 1 "$(session spinner "SELECT 1; SET @a = 1")"
 
-ddl_hangs() {
-    local status=0
+# About every eighth such abort leaves the table in the server's cache.
+ddl_ends() {
     sql 3 "SET @spins = 1, wsrep_retry_autocommit = 0; UPDATE t.spun SET n = n + 1" 2>/dev/null &
     must wait_until 20 is_spinning 3
-    sql_within 15 3 "ALTER TABLE t.spun FORCE" || status=$?
+    must sql_within 30 3 "ALTER TABLE t.spun FORCE"
     wait $!
     must wait_until 20 eval "! is_spinning 3"
-    [ "$status" = 124 ] # timed out
 }
 must tables_equal "1 2 3" t.spun
-expect "DDL that causes such an abort does not end" wait_until 120 ddl_hangs
-node_kill 3
-must node_start 3
-expect "  until its node is restarted" tables_equal "1 2 3" t.spun
+if [ "${PATCHES:-}" != no ]; then
+    for _ in {1..40}; do ddl_ends; done
+    expect "DDL that causes such an abort ends" tables_equal "1 2 3" t.spun
+fi
 
 must sql 1 "CREATE USER player; CREATE ROLE part; GRANT part TO player"
 must close_gate
 must sql 2 "REVOKE part FROM player"
-sql 1 "SET DEFAULT ROLE part FOR player" 2>/dev/null &
+sql 1 "SET DEFAULT ROLE part FOR player" 2>"$LS_WORK/answer" &
+setter=$!
 is_waiting() { [ "$(sql 1 "SELECT COUNT(*) FROM information_schema.processlist WHERE info LIKE 'SET DEFAULT%' AND time > 0")" = 1 ]; }
 must wait_until 20 is_waiting
 must open_gate
-expect "a default role that is being revoked gets its node voted out" cluster_wait_size 2 2 3
-node_kill 1
-must node_start 1
-session_close gate
-must session_open gate 1
+wait "$setter"
+expect "a default role that is being revoked is refused" grep -q "^ERROR 1180 " "$LS_WORK/answer"
+expect "  and no node has it" counts 0 "1 2 3" "mysql.user WHERE user = 'player' AND default_role != ''"

@@ -1,5 +1,5 @@
 # The server releases the locks of a stream that fails inside a trigger while its tables are still open. DDL that starts at that moment
-# waits for ever, with any provider. The manual's way out works.
+# would wait for ever. With patches it ends; without them, the manual's way out works.
 # shellcheck shell=bash source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
 NODE_CNF="thread-cache-size=0" # a cached thread would keep the error that the trigger has handled
@@ -24,7 +24,9 @@ must wait_until 30 shows "SET @slept"
 sql_within 60 1 "CREATE INDEX v ON t.m (v)" &
 change=$!
 wait "$stream"
-sleep 2
-expect "the statement hangs" shows "CREATE INDEX"
-must sql_within 20 1 "FLUSH LOCAL TABLES"
-expect "FLUSH LOCAL TABLES lets it end" wait "$change"
+if [ "${PATCHES:-}" = no ]; then
+    sleep 2
+    expect "the statement hangs" shows "CREATE INDEX"
+    must sql_within 20 1 "FLUSH LOCAL TABLES"
+fi
+expect "the statement ends" wait "$change"

@@ -57,6 +57,13 @@ static void close_unused(void *done, const char *schema, const char *table)
     }
 }
 
+void ls_table_cache_close_unused(const char *schema, const char *table)
+{
+    bool done = false;
+
+    close_unused(&done, schema, table);
+}
+
 void ls_table_cache_begin_statement(const void *events, size_t size, const void *note,
                                     size_t note_size)
 {

@@ -14,6 +14,9 @@
 void ls_table_cache_suspend(void);
 void ls_table_cache_resume(void);
 
+/* Closes the instances of the table that no session uses. This thread needs a connection. */
+void ls_table_cache_close_unused(const char *schema, const char *table);
+
 /* Around a TOI statement of this thread. If its events create or drop a trigger, the cache is
  * suspended, and loses the table that its note names. */
 void ls_table_cache_begin_statement(const void *events, size_t size, const void *note,
