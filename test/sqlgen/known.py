@@ -9,7 +9,6 @@ SHRUNK = 20  # a case of at most so many steps has little in it but the cause
 Known = namedtuple("Known", "name pattern statements is_telling", defaults=[False])
 KNOWN = [
     Known("prepared_sequence", "^crash.* in _ZN17Item_func_nextval", ["DEFAULT NEXTVAL", "EXECUTE"], is_telling=True),
-    Known("partition_alias", "^left: a node has left after error 1205", ["AS other READ", "TRUNCATE PARTITION"]),
     Known("outside_deadlock", "^hang: .*Waiting for table level lock", ["TRIGGER", "ENGINE=MyISAM"], is_telling=True),
 ]
 
