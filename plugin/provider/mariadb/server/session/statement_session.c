@@ -38,7 +38,7 @@ bool ls_statement_session_is_known(void)
 {
     const struct ls_symbols *s = &ls_symbols;
 
-    return sql_mode != NULL && insert_id != NULL && osu_method != NULL &&
+    return sql_mode != NULL && insert_id != NULL && osu_method != NULL && s->current != NULL &&
            s->variable_value != NULL && s->query != NULL && s->current_db != NULL &&
            s->replicates != NULL && s->is_local != NULL && s->command != NULL;
 }
