@@ -106,11 +106,16 @@ sees(RESET, f"SET @v = ({READ})", "SELECT @v")
 sees(f"CREATE TEMPORARY TABLE t.copy {READ}", "SET wsrep_sync_wait = 0", "SELECT v FROM t.copy")
 for first in "INSERT INTO t.own VALUES ()", "DELETE FROM t.own", "SET @n = (SELECT COUNT(*) FROM t.own)":
     sees(first, READ, before=["SET autocommit = 0"])
+for start in [], [RESET]:
+    for statement in ("UPDATE t.r SET v = v WHERE @v := v", "DELETE FROM t.r WHERE (@v := v) < 0",
+                      "INSERT INTO t.own SELECT NULL FROM t.r WHERE @v := v", f"REPLACE INTO t.own VALUES (@v := ({READ}))"):
+        sees(*start, statement, "SELECT @v")
 waits_once("SET @n = (SELECT COUNT(*) FROM t.own, t.r)")
 waits_once("SET autocommit = 0", "INSERT INTO t.own VALUES ()", "DELETE FROM t.own", f"SET @v = ({READ})", READ)
 waits_once("BEGIN", "INSERT INTO t.own VALUES ()", f"SET @v = ({READ})", READ)
 waits_once("SET wsrep_sync_wait = 15, autocommit = 0", "INSERT INTO t.own VALUES ()", READ)
-waits_once("INSERT INTO t.own VALUES ()", "SET @v = 1", READ)
+waits_once("INSERT INTO t.own VALUES ()", "SET @v = 1")
+waits_once("SET wsrep_sync_wait = 7", "UPDATE t.own, t.r SET v = v")
 for mode in "READ", "READ LOCAL", "WRITE":
     for start in [], ["SET autocommit = 0"], ["BEGIN"], ["BEGIN", "SELECT 1 FROM t.own"]:
         sees(f"LOCK TABLES t.r {mode}", READ, before=start)

@@ -84,7 +84,7 @@ static void note_read(void *p)
     }
 }
 
-static const struct ls_read_watcher stale_reads = {ls_read_session_has_waited, note_read};
+static const struct ls_read_watcher stale_reads = {ls_read_session_waits, note_read};
 
 void ls_node_storage_up(struct ls_provider *p)
 {

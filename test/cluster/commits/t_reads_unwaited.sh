@@ -33,10 +33,3 @@ misses() { expect_same "$1 misses the commit" $((value - 1)) "$(session reader "
 hold_back "SET TRANSACTION ISOLATION LEVEL READ COMMITTED; BEGIN"
 misses "a SELECT after BEGIN" "SELECT v FROM r"
 sees "a new transaction" "COMMIT; BEGIN; SELECT v FROM r"
-
-# The SELECT of the result must not wait in place of the write.
-copy="DELETE FROM own; INSERT INTO own SELECT v FROM r; SET STATEMENT wsrep_sync_wait = 0 FOR SELECT id FROM own"
-must session reader "COMMIT; CREATE TEMPORARY TABLE t.own (id INT)"
-hold_back "DO 0"
-misses "a write in autocommit mode" "$copy"
-sees "wsrep_sync_wait=7" "SET wsrep_sync_wait = 7; $copy"

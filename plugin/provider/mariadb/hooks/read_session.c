@@ -142,16 +142,6 @@ static bool asks_for(void *connection, unsigned kinds)
            *(const char *)(const void *)ls_symbols.session_slot(dirty_reads, connection, NULL) == 0;
 }
 
-/* In a transaction, this is also the wait of its BEGIN. */
-static unsigned omitted_kinds(void)
-{
-    const bool only_writes =
-        ls_session_command() == LS_COMMAND_ROWS && !ls_server_is_in_transaction();
-
-    return LS_WSREP_SYNC_WAIT_BEFORE_UPDATE_DELETE | LS_WSREP_SYNC_WAIT_BEFORE_INSERT_REPLACE |
-           (only_writes ? 0 : LS_WSREP_SYNC_WAIT_BEFORE_READ);
-}
-
 static bool creates_temporary_table(void)
 {
     if (!ls_session_creates_table() || !ls_statement_session_is_known()) {
@@ -164,13 +154,16 @@ static bool creates_temporary_table(void)
 
 static int wait_after_reset(const struct ls_read_waiter *w, void *connection, bool *flag)
 {
+    const unsigned kinds = LS_WSREP_SYNC_WAIT_BEFORE_READ |
+                           LS_WSREP_SYNC_WAIT_BEFORE_UPDATE_DELETE |
+                           LS_WSREP_SYNC_WAIT_BEFORE_INSERT_REPLACE;
     const bool is_dml = ls_session_reads_rows() || ls_session_command() == LS_COMMAND_ROWS;
 
     if (!(is_dml || ls_session_evaluates() || creates_temporary_table()) ||
         ls_symbols.has_priority(connection, 0) != 0) {
         return 0;
     }
-    if (asks_for(connection, omitted_kinds()) && w->wait(waiter_ctx) != LS_READ_CURRENT) {
+    if (asks_for(connection, kinds) && w->wait(waiter_ctx) != LS_READ_CURRENT) {
         return LS_HA_ERR_LOCK_WAIT_TIMEOUT;
     }
     *flag = true;
@@ -179,14 +172,14 @@ static int wait_after_reset(const struct ls_read_waiter *w, void *connection, bo
 
 /* ---- reads that are no SELECT ---- */
 
-/* With autocommit off, a first write takes the place of BEGIN. No later SELECT waits. */
-static bool begins_transaction(void *connection)
+/* A write reads too: the rows that it matches, their parents, and keys that must be unique. With
+ * autocommit off, the first one also takes the place of BEGIN. */
+static bool is_unwaited_write(void *connection)
 {
     const unsigned own_wait = ls_session_adds_rows() ? LS_WSREP_SYNC_WAIT_BEFORE_INSERT_REPLACE
                                                      : LS_WSREP_SYNC_WAIT_BEFORE_UPDATE_DELETE;
 
-    return ls_server_autocommit_is_off() && ls_session_command() == LS_COMMAND_ROWS &&
-           (own_setting(connection) & own_wait) == 0;
+    return ls_session_command() == LS_COMMAND_ROWS && (own_setting(connection) & own_wait) == 0;
 }
 
 /* A view in sys can have any table. */
@@ -200,7 +193,7 @@ static bool is_of_user(const void *handler)
 
 static bool lacks_wait(void *connection, const void *handler)
 {
-    const bool is_due = ls_session_evaluates() || begins_transaction(connection) ||
+    const bool is_due = ls_session_evaluates() || is_unwaited_write(connection) ||
                         creates_temporary_table() ||
                         (is_exempt && ls_session_selects() && is_of_user(handler));
 
@@ -240,20 +233,6 @@ bool ls_read_session_waits(void)
     return atomic_load(&waiter) != NULL && flag != NULL &&
            (*flag || cleared_flag(connection) != NULL) &&
            asks_for(connection, LS_WSREP_SYNC_WAIT_BEFORE_READ);
-}
-
-/* An UPDATE in autocommit mode waits only if the session asks for that. */
-bool ls_read_session_has_waited(void)
-{
-    void *connection = ls_server_connection();
-
-    if (ls_symbols.command_kind == NULL || ls_symbols.test_options == NULL ||
-        !ls_read_session_waits()) {
-        return false;
-    }
-    return ls_symbols.command_kind(connection) == LS_SQLCOM_SELECT ||
-           ls_symbols.test_options(connection, LS_OPTION_BEGIN | LS_OPTION_NOT_AUTOCOMMIT) != 0 ||
-           asks_for(connection, LS_WSREP_SYNC_WAIT_BEFORE_UPDATE_DELETE);
 }
 
 /* FLUSH TABLES t WITH READ LOCK, or FOR EXPORT, takes its locks as LOCK TABLES does. */

@@ -1,6 +1,6 @@
 /* Says what wsrep_sync_wait asks of this thread's statement, and brings the wait to where the
  * server omits it: LOCK TABLES, a connection that a pool has reset (MDEV-41385), a subquery outside
- * a SELECT, and a transaction that begins with a write.
+ * a SELECT, and a write that begins a transaction or is one by itself.
  *
  * The server makes no call before these. The first one is that of InnoDB's external_lock(), when
  * the statement has its metadata locks and has read no row. */
@@ -17,8 +17,6 @@ bool ls_read_session_needs_no_wait(void);
 
 /* Whether this is a client's session whose reads wait. False where that cannot be read. */
 bool ls_read_session_waits(void);
-/* Whether its statement, or the BEGIN of its transaction, is known to have waited. */
-bool ls_read_session_has_waited(void);
 /* Whether its LOCK TABLES has waited. It can read only those tables, and they do not change. */
 bool ls_read_session_has_current_locks(void);
 /* Whether the statement is a LOCK TABLES, or a FLUSH that keeps tables locked in the same way. */
