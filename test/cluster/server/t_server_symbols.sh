@@ -36,7 +36,8 @@ must sql 1 "SET GLOBAL innodb_flush_log_at_trx_commit = 2"
 expect "also after that is set back" wait_until 10 flushes
 must node_stop 1
 
-must "$LS_ROOT/test/cluster/other_server.py" /usr/sbin/mariadbd "$LS_WORK/bin/mariadbd" hide _ZN7handler14read_first_rowEPhj binlog_filter
+must "$LS_ROOT/test/cluster/other_server.py" /usr/sbin/mariadbd "$LS_WORK/bin/mariadbd" hide _ZN7handler14read_first_rowEPhj binlog_filter \
+    opt_binlog_index_name
 must node_start 1 --wsrep-new-cluster
 expect "a server that lacks only speed is healthy" eventually ctl_exits 0 1 status --json
 expect "  with a note" ctl_json "[p['level'] for p in j['problems'] if 'single-sync' in p['text']] == ['note']"

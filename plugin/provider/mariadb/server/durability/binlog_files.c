@@ -217,6 +217,9 @@ static const char *file_name(const char *path)
  * place of the extension. */
 static enum ls_rc find_index(char path[PATH_MAX], struct ls_error *err)
 {
+    if (ls_symbols.binlog_index == NULL || ls_symbols.binlog_index_option == NULL) {
+        return ls_error_set(err, LS_E_NOTFOUND, "this server does not show its binary log's index");
+    }
     const char *shown = *ls_symbols.binlog_index, *given = *ls_symbols.binlog_index_option;
 
     if (shown == NULL) {
@@ -428,7 +431,7 @@ static void unlink_in(const char *dir, const char *prefix, bool only_numbers, co
 void ls_binlog_unlink_others(const char *data_dir, int64_t number)
 {
     struct names n;
-    const bool has_names = ls_symbols.binlog_index != NULL && find_names(number, &n, NULL) == LS_OK;
+    const bool has_names = find_names(number, &n, NULL) == LS_OK;
 
     if (has_names) {
         unlink_in(n.dir, n.link_prefix, true, file_name(n.link));
