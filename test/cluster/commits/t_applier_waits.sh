@@ -37,12 +37,12 @@ must sql 2 "SHOW GLOBAL STATUS; SELECT 1; SELECT * FROM mysql.wsrep_cluster_memb
     BEGIN; INSERT INTO t.k VALUES (); COMMIT" >/dev/null
 expect "no commit waits for a node that is monitored and takes inserts" commits_wait no
 must sql 2 "SET wsrep_sync_wait = 1; SELECT * FROM t.k; BEGIN; DELETE FROM t.k WHERE id = 0; COMMIT;
-    SET wsrep_sync_wait = 3; DELETE FROM t.k WHERE id = 0" >/dev/null
+    DELETE FROM t.k WHERE id = 0; SET wsrep_sync_wait = 3; DELETE FROM t.k WHERE id = 0" >/dev/null
 expect "nor for one whose reads wait themselves" commits_wait no
 must sql 2 "SELECT * FROM t.k" >/dev/null
 expect "after any other query there, each does" commits_wait yes
 restart
 expect "a restart ends that" commits_wait no
-must sql 2 "SET wsrep_sync_wait = 1; DELETE FROM t.k WHERE id = 0"
+must sql 2 "DELETE FROM t.k WHERE id = 0"
 expect "a statement that looks for rows without a wait counts as a read" commits_wait yes
 expect "all nodes have the same rows" tables_equal "1 2" t.k

@@ -12,7 +12,7 @@ must tables_equal "1 2 3" t.held t.k
 must session_open lock 2
 session lock "LOCK TABLES t.held WRITE"
 must sql 1 "INSERT INTO t.held VALUES (1); INSERT INTO t.k VALUES (1, 'ss')"
-sql 2 "INSERT INTO t.k VALUES (2, _latin1 X'DF')" >"$LS_WORK/answer" 2>&1 &
+sql 2 "SET wsrep_sync_wait = 0; INSERT INTO t.k VALUES (2, _latin1 X'DF')" >"$LS_WORK/answer" 2>&1 &
 writer=$!
 expect "node 1 has the order of both" wait_until 10 log_says 1 "vote on"
 session_close lock

@@ -18,7 +18,7 @@ must sql 1 "UPDATE t.r SET v = 9 WHERE id = 1"
 client 1 -N -e "$(for i in $(seq 30); do echo "UPDATE t.h SET v = v + 1 WHERE id = 1; SELECT 'ok';"; done)" >"$LS_WORK/first" 2>&1 &
 first=$!
 sleep 0.1
-client 3 -e "UPDATE t.h SET v = v + 1000 WHERE id = 1" >"$LS_WORK/third" 2>&1 &
+client 3 -e "SET wsrep_sync_wait = 0; UPDATE t.h SET v = v + 1000 WHERE id = 1" >"$LS_WORK/third" 2>&1 &
 third=$!
 sleep 0.2
 session_close s

@@ -21,7 +21,7 @@ for appliers in 1 4 3; do
     view=$!
     must wait_until 20 runs 1 "CREATE VIEW" "%isolation%"
     for i in 1 2; do # an applier takes it, and waits for the view
-        client 2 -e "INSERT INTO d.u VALUES ($appliers$i)" &
+        client 2 -e "SET wsrep_sync_wait = 0; INSERT INTO d.u VALUES ($appliers$i)" &
     done
     must sql 1 "SET GLOBAL wsrep_slave_threads = 1" # told to whoever applies next: the view's applier
     expect "the view's client gets an answer" wait_until 60 ended $view

@@ -40,7 +40,7 @@ run_away() {
 }
 
 run_away a
-sql 2 "INSERT INTO t.k VALUES ('waiting')" 2>/dev/null &
+sql 2 "SET wsrep_sync_wait = 0; INSERT INTO t.k VALUES ('waiting')" 2>/dev/null &
 sql 3 "CREATE TABLE t.queued (i INT PRIMARY KEY)" 2>/dev/null &
 sleep 1
 kill_all 1 2 3

@@ -12,7 +12,7 @@ must tables_equal "1 2 3" t.b
 must resize 256k 3
 must sql 1 "ALTER TABLE t.b ADD KEY (s)"
 must wait_until 30 log_says 3 "It is applied again"
-sql 3 "INSERT INTO t.k VALUES ('behind')" 2>/dev/null &
+sql 3 "SET wsrep_sync_wait = 0; INSERT INTO t.k VALUES ('behind')" 2>/dev/null &
 is_ordered() { [ -n "$(sql 1 "SELECT k FROM t.k")" ]; }
 must wait_until 20 is_ordered
 must node_stop 3

@@ -28,7 +28,7 @@ must wait_until 30 is_past "$seqno"
 must says gate "UNLOCK TABLES"
 must wait_until 30 has_replays 1
 
-session_send writer "UPDATE d.r SET v = v + 10 WHERE id = 2"
+session_send writer "SET wsrep_sync_wait = 0; UPDATE d.r SET v = v + 10 WHERE id = 2"
 must wait_until 30 runs "UPDATE d.r"
 session_send locker "INSERT INTO d.z VALUES (1000)"
 expect "the lock holder gets 1927" timeout 30 grep -q '^ERROR 1927 ' <&"${LS_SESSION_OUT[locker]}"

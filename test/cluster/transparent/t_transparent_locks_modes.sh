@@ -56,7 +56,8 @@ expect_same "a lagging node grants other locks" 1 "$(tries 2 unrelated)"
 expect "  but not one whose last holder's commit it lacks" is_in_state 2 "User lock" "AS reader"
 expect "  which stays free meanwhile" is_free 1 n
 must does gate "UNLOCK TABLES"
-expect_same "the new holder sees that commit" "1 7" "$(session_answer reader) $(session reader "SELECT n FROM t.k WHERE id = 1")"
+expect_same "the new holder sees that commit" "1 7" \
+    "$(session_answer reader) $(session reader "SET wsrep_sync_wait = 0; SELECT n FROM t.k WHERE id = 1")"
 
 replays=$(status 2 wsrep_local_replays) sent=$(status 2 wsrep_replicated)
 has_sent() { [ "$(status 2 wsrep_replicated)" -gt "$sent" ]; }
