@@ -28,7 +28,7 @@ streamed=$(status 1 wsrep_last_committed)
 expect "node1 refuses a DDL statement" eval "! synced 1 'LOCK TABLES t.hot READ; SET alter_algorithm=INSTANT; ALTER TABLE t.a ADD refused INT' 2>/dev/null"
 writers=()
 for i in 1 2; do
-    yes "UPDATE t.hot SET n = n + 1;" | head -n 400 | client "$i" --force 2>/dev/null &
+    yes "UPDATE t.hot SET n = n + 1;" | head -n 400 | client "$i" --init-command="SET wsrep_sync_wait = 0" --force 2>/dev/null &
     writers+=($!)
 done
 wait "${writers[@]}"

@@ -39,7 +39,7 @@ must tables_equal "1 2 3" t.c
 rivals=()
 for n in 1 2 3; do
     yes "UPDATE t.c SET n = n + 1;" | head -n 100 |
-        mariadb --no-defaults --user=root --socket="$(node_dir $n)/sock" --force >/dev/null 2>&1 &
+        mariadb --no-defaults --user=root --socket="$(node_dir $n)/sock" --init-command="SET wsrep_sync_wait = 0" --force >/dev/null 2>&1 &
     rivals+=($!)
 done
 wait "${rivals[@]}"

@@ -8,7 +8,7 @@ must sql 1 "CREATE DATABASE t; CREATE TABLE t.c (id INT PRIMARY KEY, v LONGTEXT)
 for name in holder waiter; do must session_open $name 3; done
 holder=$(session holder "SELECT CONNECTION_ID()")
 session holder "BEGIN; SELECT id FROM t.c WHERE id = 1 FOR UPDATE" >/dev/null
-session_send waiter "SET innodb_lock_wait_timeout = 600; DELETE FROM t.c WHERE id = 1"
+session_send waiter "SET wsrep_sync_wait = 0, innodb_lock_wait_timeout = 600; DELETE FROM t.c WHERE id = 1"
 run_short "INSERT INTO t.c VALUES (2, CONCAT('marker', $LARGE))" 3
 head -c 2M /dev/zero >"${LS_DISK[3]}/filler" 2>/dev/null
 

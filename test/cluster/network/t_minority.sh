@@ -29,7 +29,7 @@ leader=$(status 1 lockstep_leader | tr -dc 0-9)
 for cut in "$leader" $((leader % 4 + 1)); do
     log_mark 1 2 3 4
     must space_cut "$cut"
-    sql "$cut" "INSERT INTO t.k VALUES ('under way $cut')" &
+    sql "$cut" "SET wsrep_sync_wait=0; INSERT INTO t.k VALUES ('under way $cut')" &
     under_way=$!
     refuses "$cut"
     expect "the commit that is under way waits on" pid_alive "$under_way"

@@ -36,7 +36,7 @@ expect "  unless it is streamed" sql 3 "SET wsrep_trx_fragment_unit = 'rows', ws
 
 must run 1 "CREATE PROCEDURE thrice() FOR i IN 1..3 DO INSERT INTO k (n) VALUES (-1); END FOR"
 must session_open caller 1
-caller=$(session caller "SELECT CONNECTION_ID()")
+caller=$(session caller "SET wsrep_sync_wait = 0; SELECT CONNECTION_ID()")
 must close_gate
 session_send caller "CALL t.thrice()"
 must has_sent

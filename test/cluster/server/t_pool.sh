@@ -23,7 +23,8 @@ others_run() {
     expect "$1 comes to its end" wait $waits
     expect "with all nodes" cluster_wait_size 3 1 2 3
 }
-others_run "a commit" "INSERT INTO t.k VALUES ('a')"
+others_run "a commit" "SET wsrep_sync_wait=0; INSERT INTO t.k VALUES ('a')"
+others_run "a write" "SET wsrep_sync_wait=1; INSERT INTO t.k VALUES ('b')"
 others_run "a schema change" "ALTER TABLE t.k ADD COLUMN c INT"
 others_run "a read" "SET wsrep_sync_wait=1; SELECT COUNT(*) FROM t.k"
 expect "the same rows everywhere" tables_equal "1 2 3" t.k

@@ -9,6 +9,7 @@ must sql 1 "CREATE TABLE t.dumped (id INT AUTO_INCREMENT PRIMARY KEY)"
 must tables_equal "1 2 3" t.k t.dumped
 for name in dump plain ddl loser; do must session_open $name 3; done
 for name in plain ddl; do session $name "SET wsrep_retry_autocommit=0"; done
+session plain "SET wsrep_sync_wait = 0"
 
 session dump "LOCK TABLES t.dumped READ"
 writers=()
