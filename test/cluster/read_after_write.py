@@ -16,6 +16,8 @@ from sqlclient import Connection  # noqa: E402
 
 def main(rows: int, sockets: list[str]) -> None:
     nodes = [Connection(socket) for socket in sockets]
+    for node in nodes:
+        node.execute("SET wsrep_sync_wait = 0")
     pairs = [(writer, reader) for writer in nodes for reader in nodes if reader is not writer]
     missing = 0
     seconds = []

@@ -218,6 +218,8 @@ def generate(seed: int, steps: int, add: list[str], without: list[str], with_con
     case = Case(seed, areas, seed // BINLOG_RUN % 2 == 1,
                 [f"CREATE TABLE {BESIDE} {COLUMNS}", f"CREATE TABLE {PROBE} (id CHAR(36) PRIMARY KEY)"], places,
                 [Step(i, SESSION, "connect", wait=True) for i in range(len(places))], conditions=conditions)
+    # A write beside a fault must be ordered while its node is stalled.
+    case.steps += [Step(NODES + node, "SET wsrep_sync_wait = 0", "connect", wait=True) for node in range(NODES)]
     script = Script(rng, case)
     for area in rng.choices(areas, [WEIGHTS.get(area, 1) for area in areas], k=steps):
         script.family, script.origin = area, rng.randrange(NODES)

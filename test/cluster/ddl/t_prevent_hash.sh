@@ -34,7 +34,7 @@ writers() {
     must run 1 "TRUNCATE page"
     for node in 1 2 3; do
         for ((i = 0; i < 300; i++)); do eval "echo \"INSERT INTO page (id, url) VALUES ($((3 * i + node)), $1);\""; done |
-            client $node --force --init-command="SET wsrep_retry_autocommit = 0" t 2>"$LS_WORK/errors.$node" &
+            client $node --force --init-command="SET wsrep_retry_autocommit = 0, wsrep_sync_wait = 0" t 2>"$LS_WORK/errors.$node" &
         pids+=($!)
     done
     wait "${pids[@]}"
