@@ -46,7 +46,7 @@ expect_same "the origin has logged them as the applier has" "$(groups 2)" "$(gro
 expect "gtid_strict_mode is still on" is_strict 1
 expect "and the replicas need no check" replicas_are_sound 1
 
-must is_silent session victim "SET sql_log_bin = 0"
+must is_silent session victim "SET sql_log_bin = 0, wsrep_sync_wait = 0"
 replay "INSERT INTO t.k SELECT CONCAT('unlogged', id) FROM t.r"
 expect_same "its rows are not logged" 0 "$(binlog_rows 1 | grep -c ^unlogged)"
 

@@ -26,7 +26,7 @@ say "  all nodes fail alike"
 must session_open lock 2
 session lock "LOCK TABLES t.held WRITE"
 must sql 1 "INSERT INTO t.held VALUES (1); INSERT INTO t.k VALUES (1, 'ss')"
-sql 2 "INSERT INTO t.k VALUES (2, _latin1 X'DF')" >"$LS_WORK/answer" 2>&1 &
+sql 2 "SET wsrep_sync_wait = 0; INSERT INTO t.k VALUES (2, _latin1 X'DF')" >"$LS_WORK/answer" 2>&1 &
 writer=$!
 must wait_until 10 log_says 1 "a majority has the same error"
 expect "nothing is reported while the origin has yet to answer" reports 0 1 3

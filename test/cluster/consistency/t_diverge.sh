@@ -48,7 +48,7 @@ race() {
     sent=$(status 2 wsrep_replicated) failures=$(status 2 wsrep_local_cert_failures)
     must is_silent session gate "LOCK TABLES t.gate READ"
     must run 1 "INSERT INTO gate VALUES (); $1"
-    run 2 "SET wsrep_retry_autocommit=0; $2" 2>"$LS_WORK/answer" &
+    run 2 "SET wsrep_sync_wait=0, wsrep_retry_autocommit=0; $2" 2>"$LS_WORK/answer" &
     writer=$!
     must wait_until 20 has_sent_more "$sent"
     must session gate "UNLOCK TABLES"

@@ -83,7 +83,7 @@ sent=$(status 2 wsrep_replicated)
 has_sent() { [ "$(status 2 wsrep_replicated)" -gt "$sent" ]; }
 must is_silent session gate "LOCK TABLES t.gate READ"
 must run 1 "INSERT INTO gate VALUES (); INSERT INTO b VALUES (9, 'new')"
-run 2 "$text, wsrep_retry_autocommit = 0; UPDATE b SET v = 'all'" 2>"$LS_WORK/answer" &
+run 2 "$text, wsrep_sync_wait = 0, wsrep_retry_autocommit = 0; UPDATE b SET v = 'all'" 2>"$LS_WORK/answer" &
 writer=$!
 must wait_until 20 has_sent
 must session gate "UNLOCK TABLES"
