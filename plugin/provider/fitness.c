@@ -76,7 +76,8 @@ static void sample_clients(struct ls_provider *p, struct ls_fitness_sample *s)
     s->lock_stays = blocker != 0 && !ls_builds_have_connection(p, blocker);
     s->route = ls_commit_wait_route();
     s->blocked = s->lock_stays && awaited;
-    s->queued = atomic_load(&p->delivered_own) > s->applied + (s->head.ddl && s->head.own);
+    s->queued = atomic_load(&p->delivered_own) > s->applied + (s->head.ddl && s->head.own) ||
+                ls_commit_wait_holds_write();
     s->refuses_writes |= s->phase == LS_PHASE_DONOR && ls_server_donor_rejects_queries();
 }
 

@@ -7,6 +7,8 @@
 #include "plugin/provider/mariadb/hooks/read_session.h"
 #include "plugin/provider/mariadb/server/abi/server.h"
 #include "plugin/provider/mariadb/server/locks/backup_lock.h"
+#include "plugin/provider/mariadb/server/session/session.h"
+#include "plugin/provider/node/commit_wait.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/state.h"
 #include "plugin/provider/recv/context.h"
@@ -128,7 +130,11 @@ static enum ls_rc await_applied(struct ls_provider *p, struct read *r)
 {
     enum ls_rc rc = ls_monitor_position(&p->apply_order) >= r->seqno ? LS_OK : LS_E_TIMEOUT;
     int64_t slice_us = FIRST_CHECK_US, waiter;
+    const bool holds_write = rc == LS_E_TIMEOUT && ls_session_command() == LS_COMMAND_ROWS;
 
+    if (holds_write) {
+        ls_commit_wait_write_begins();
+    }
     for (int64_t now_us = ls_clock_us(); rc == LS_E_TIMEOUT && now_us < r->deadline_us;
          now_us = ls_clock_us()) {
         const int64_t until_us =
@@ -144,6 +150,9 @@ static enum ls_rc await_applied(struct ls_provider *p, struct read *r)
             rc = LS_E_INTERRUPTED;
         }
         slice_us = 2 * slice_us < CHECK_US ? 2 * slice_us : CHECK_US;
+    }
+    if (holds_write) {
+        ls_commit_wait_write_ends();
     }
     /* Seqnos still advance on an inconsistent node, but nothing is applied. */
     return atomic_load(&p->state.inconsistent) ? LS_E_NOT_PRIMARY : rc;

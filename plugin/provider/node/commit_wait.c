@@ -19,6 +19,7 @@ struct holder {
 static struct {
     atomic_ulong of_writers, of_head;
     atomic_bool awaited;
+    atomic_uint held_writes;
     _Atomic enum ls_lock_route route;
     struct holder writers, head;
     struct ls_blocker met; /* by a write, since the last commit */
@@ -83,6 +84,21 @@ void ls_commit_wait_sample(const struct ls_fitness *v, const struct ls_commit_wa
                 named ? "Wait for that connection, or KILL it" : "Check SHOW PROCESSLIST");
     }
     found.logged = v->commits_stalled;
+}
+
+void ls_commit_wait_write_begins(void)
+{
+    atomic_fetch_add(&found.held_writes, 1);
+}
+
+void ls_commit_wait_write_ends(void)
+{
+    atomic_fetch_sub(&found.held_writes, 1);
+}
+
+bool ls_commit_wait_holds_write(void)
+{
+    return atomic_load(&found.held_writes) > 0;
 }
 
 enum ls_lock_route ls_commit_wait_route(void)

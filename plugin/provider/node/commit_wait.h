@@ -11,12 +11,19 @@ struct ls_commit_wait_facts {
     uint64_t commits;          /* of all clients so far */
     unsigned long head_holder; /* the connection that the next seqno waits for, or 0 */
     unsigned long pauser;      /* the one that has paused this node, or 0 */
-    bool waits_for_pause;      /* a client's write-set does */
+    bool waits_for_pause;      /* a client's write does */
 };
 
 /* Finds the clients whose locks block a write or the head, and logs a stall once. Call it for each
  * sample, on the thread of stall.h. */
 void ls_commit_wait_sample(const struct ls_fitness *v, const struct ls_commit_wait_facts *f);
+
+/* Called around a write's wait for earlier write-sets, which wsrep_sync_wait puts before its first
+ * row. Such a client has sent nothing yet, and is held up as much as one that has. */
+void ls_commit_wait_write_begins(void);
+void ls_commit_wait_write_ends(void);
+/* Whether any write is in that wait. Any thread may call it. */
+bool ls_commit_wait_holds_write(void);
 
 /* Returns how those clients have connected. Any thread may call it. */
 enum ls_lock_route ls_commit_wait_route(void);

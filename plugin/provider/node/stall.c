@@ -182,7 +182,8 @@ static void sample(struct ls_provider *p, struct watch *w)
         .commits = atomic_load(&p->counters.local_commits),
         .head_holder = s.head.locked ? s.holder : 0,
         .pauser = pauser,
-        .waits_for_pause = pauser != 0 && ls_pending_has_any(&p->pending)};
+        .waits_for_pause =
+            pauser != 0 && (ls_pending_has_any(&p->pending) || ls_commit_wait_holds_write())};
 
     ls_commit_wait_sample(&s.fitness, &clients);
     ls_long_ddl_sample(p, s.seqno, s.fitness.waited_us, clients.head_holder);

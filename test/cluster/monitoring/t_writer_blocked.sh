@@ -42,6 +42,13 @@ session_open stage 1
 must session stage "BACKUP STAGE START; BACKUP STAGE BLOCK_COMMIT"
 blocks "$(session stage "SELECT CONNECTION_ID()")"
 
+say "  the same, behind a commit of another node"
+must make_writer 1
+session_open behind 1
+must session behind "BACKUP STAGE START; BACKUP STAGE BLOCK_COMMIT"
+must commits 2 1
+blocks "$(session behind "SELECT CONNECTION_ID()")"
+
 say "  a dump behind a long ALTER"
 must make_writer 1
 must rows_table m "$AHEAD_ROWS"
