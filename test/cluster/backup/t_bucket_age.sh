@@ -6,6 +6,8 @@
 . "$(dirname "$0")/strict_store.sh"
 test_begin
 DAY=43200
+# With `auto` the log gets an entry a minute after the last read, which the invented pieces would make a fork.
+node_options read.mode=quorum
 must cluster_start 1
 must strict_store_start
 key_file first
