@@ -1,6 +1,7 @@
 /* Writes them as the server does under binlog_row_image=MINIMAL. */
 #include "plugin/binlog/sequence_row.h"
 
+#include "plugin/binlog/rows.h"
 #include "plugin/binlog/write.h"
 #include "plugin/server/constants.h"
 
@@ -83,4 +84,33 @@ size_t ls_sequence_row_events(const struct ls_sequence_row *row,
     ls_put_u64(&w, row->round);
     end(&w, event);
     return w.failed ? 0 : (size_t)(w.pos - out);
+}
+
+bool ls_sequence_row_read(const struct ls_binlog_event *map, const struct ls_binlog_event *rows,
+                          struct ls_sequence_row *out, int64_t *with_sign)
+{
+    uint8_t made[LS_SEQUENCE_EVENTS_MAX];
+    struct ls_piece names[2];
+
+    if (ls_event_table_id(rows) != TABLE_ID || !ls_table_map_names(map, names)) {
+        return false;
+    }
+    /* Both events have a header, so they are longer than what is read from their ends. */
+    *out = (struct ls_sequence_row){.schema = names[0],
+                                    .name = names[1],
+                                    .type = map->bytes[map->size - 2 - COLUMNS],
+                                    .time_s = ls_event_get(rows->bytes, 0),
+                                    .server_id = ls_event_get(rows->bytes, LS_EVENT_SERVER_AT)};
+    const uint8_t *round = rows->bytes + rows->size - sizeof(out->round);
+    const size_t width = width_of(out->type);
+
+    memcpy(&out->round, round, sizeof(out->round));
+    memcpy(&out->value, round - width, width);
+    if (width == 0 || ls_sequence_row_events(out, made) != map->size + rows->size) {
+        return false;
+    }
+    const uint64_t sign = (uint64_t)1 << (8 * width - 1);
+    *with_sign = (int64_t)((out->value ^ sign) - sign);
+    return memcmp(made, map->bytes, map->size) == 0 &&
+           memcmp(made + map->size, rows->bytes, rows->size) == 0;
 }

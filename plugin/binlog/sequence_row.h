@@ -1,7 +1,8 @@
-/* Makes the events that raise a sequence's row. */
+/* Makes and recognizes the events that raise a sequence's row. */
 #ifndef LS_BINLOG_SEQUENCE_ROW_H
 #define LS_BINLOG_SEQUENCE_ROW_H
 
+#include "plugin/binlog/events.h"
 #include "wsrep/base/hash.h"
 
 #define LS_SEQUENCE_EVENTS_MAX 640
@@ -19,5 +20,9 @@ struct ls_sequence_row {
  * the type is no integer or a name is too long. */
 size_t ls_sequence_row_events(const struct ls_sequence_row *row,
                               uint8_t out[LS_SEQUENCE_EVENTS_MAX]);
+/* Returns false unless these are exactly such events. The names point into the map. Since they do
+ * not say whether the type has a sign, out->value has none, and *with_sign has one. */
+bool ls_sequence_row_read(const struct ls_binlog_event *map, const struct ls_binlog_event *rows,
+                          struct ls_sequence_row *out, int64_t *with_sign);
 
 #endif

@@ -4,6 +4,7 @@
 . "$(dirname "$0")/ctl.sh"
 . "$(dirname "$0")/backup.sh"
 test_begin
+without_switch # with it, NEXTVAL() sends a write-set of its own
 must cluster_start 2
 must sql 1 "CREATE DATABASE t; USE t; CREATE SEQUENCE s INCREMENT BY 0 ENGINE=InnoDB;
     CREATE TABLE a (id BIGINT PRIMARY KEY, v TEXT); CREATE TABLE b LIKE a"

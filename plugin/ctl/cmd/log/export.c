@@ -1,15 +1,19 @@
 /* lockstepctl log export: writes transactions as a binary log. */
+#include "plugin/binlog/sequence_row.h"
 #include "plugin/binlog/write.h"
 #include "plugin/ctl/archive/log/changes.h"
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/cmd/log/range.h"
 #include "plugin/ctl/os/folder.h"
+#include "plugin/sql/rewrite.h"
 #include "wsrep/os/file.h"
 
 #include <inttypes.h>
 #include <zlib.h>
 
 #define FLUSH_BYTES ((size_t)1 << 20)
+#define UTF8MB4 45 /* the number of utf8mb4_general_ci */
+#define NAME_SIZE (4 * UINT8_MAX + sizeof("``.``"))
 
 static bool unconfirmed;
 
@@ -63,6 +67,42 @@ static void note_temporary_table(struct exporter *x, const struct ls_change *c)
     }
 }
 
+/* Writes a reservation of a sequence's values as a SETVAL(), in place of its table map, because a
+ * BINLOG statement refuses the partial row. Returns false for any other change. */
+static bool put_reservation(struct exporter *x, const struct ls_change *c)
+{
+    LS_AUTO_BUF struct ls_ctl_buf text = {0};
+    uint8_t event[LS_EVENT_MADE_MAX + 3 * NAME_SIZE];
+    struct ls_sequence_row row;
+    char name[NAME_SIZE];
+    int64_t value;
+
+    if (c->map == NULL || !ls_sequence_row_read(&c->map_event, &c->event, &row, &value)) {
+        return false;
+    }
+    char *dot = ls_sql_quote(name, row.schema.data, row.schema.len);
+    *dot = '.';
+    *ls_sql_quote(dot + 1, row.name.data, row.name.len) = '\0';
+    ls_ctl_buf_add(&text, "DO SETVAL(%s, %" PRId64 ", 0, %" PRIu64 ")", name, value, row.round);
+    /* A server with unsigned sequences gets both readings, and ignores the one that does not fit.
+     * Its IF() only consumes what an older server needs. The name could end a comment. */
+    if (value < 0) {
+        ls_ctl_buf_add(&text,
+                       ", SETVAL(%s, /*M!110500 %" PRIu64 ", 0, %" PRIu64 "), IF( */ %" PRId64
+                       ", 0, %" PRIu64 ")",
+                       name, row.value, row.round, value, row.round);
+    }
+    const struct ls_query_plan plan = {.text = text.text,
+                                       .time_zone = "+00:00",
+                                       .time_s = row.time_s,
+                                       .server_id = row.server_id,
+                                       .connection = UTF8MB4,
+                                       .server = UTF8MB4};
+    x->waiting.size -= c->map_event.size + LS_EVENT_CHECKSUM_SIZE;
+    put(x, event, ls_event_make_query(&plan, event, sizeof(event)));
+    return true;
+}
+
 static enum ls_rc put_change(void *ctx, const struct ls_change *c, struct ls_error *err)
 {
     struct exporter *x = ctx;
@@ -82,11 +122,12 @@ static enum ls_rc put_change(void *ctx, const struct ls_change *c, struct ls_err
     x->annotation.size = 0;
     if (c->event.type == LS_EVENT_ANNOTATE) {
         ls_ctl_buf_bytes(&x->annotation, c->event.bytes, c->event.size);
-    } else {
+    } else if (!put_reservation(x, c)) {
         put(x, c->event.bytes, c->event.size);
     }
     note_temporary_table(x, c);
-    return x->waiting.size >= FLUSH_BYTES ? flush(x, err) : LS_OK;
+    return x->waiting.size >= FLUSH_BYTES && c->event.type != LS_EVENT_TABLE_MAP ? flush(x, err)
+                                                                                 : LS_OK;
 }
 
 static enum ls_rc put_transaction(struct exporter *x, struct ls_history *h, struct ls_error *err)
