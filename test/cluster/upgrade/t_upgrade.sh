@@ -28,11 +28,13 @@ expect "a bootstrap keeps the format" has_format 1 9
 swap kill 3 1 "$old"
 swap stop 3 2
 
+has_switch_on() { [ "$(status 1 lockstep_transparent)" = ON ] && [ "$(status 1 wsrep_cluster_conf_id)" != "$view" ]; }
 leader=$(status 1 lockstep_leader | tr -dc 0-9)
 view=$(status 1 wsrep_cluster_conf_id)
 expect "a follower can raise it" raise $((leader % 3 + 1)) 10
 for i in 1 2 3; do expect "node$i has format 10" wait_until 10 has_format "$i" 10; done
-expect_same "without a view" "$view" "$(status 1 wsrep_cluster_conf_id)"
+must wait_until 30 has_switch_on
+expect_same "with no view but the one that turns cluster.transparent on" $((view + 1)) "$(status 1 wsrep_cluster_conf_id)"
 expect "it cannot be lowered" eval '! raise 1 9'
 
 must node_stop 3
