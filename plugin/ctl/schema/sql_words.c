@@ -70,6 +70,10 @@ void ls_words_add_excerpt(struct ls_ctl_buf *b, const struct ls_logged_sql *s, s
 {
     struct ls_logged_sql statement = ls_words_skip_settings(s);
 
+    while (statement.size > 0 && statement.text[0] == ' ') {
+        statement.text++;
+        statement.size--;
+    }
     ls_words_add_masked(b, &statement, most);
 }
 
