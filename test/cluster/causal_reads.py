@@ -104,6 +104,10 @@ for read in f"SET @v = ({READ})", "SET @v = t.f()", f"DO @v := ({READ})", f"EXEC
     sees(read, "SELECT @v")
 sees(RESET, f"SET @v = ({READ})", "SELECT @v")
 sees(f"CREATE TEMPORARY TABLE t.copy {READ}", "SET wsrep_sync_wait = 0", "SELECT v FROM t.copy")
+for start in [], [RESET], ["SET autocommit = 0"]:
+    for read in READ, "SELECT v FROM t.w", "SELECT t.f() AS v":
+        sees(*start, f"CREATE OR REPLACE TABLE t.snapshot {read}", "SET wsrep_sync_wait = 0", "SELECT v FROM t.snapshot")
+waits_once("CREATE TABLE t.constant SELECT 1 AS v", "CREATE TABLE t.joined SELECT v FROM t.own, t.r")
 for first in "INSERT INTO t.own VALUES ()", "DELETE FROM t.own", "SET @n = (SELECT COUNT(*) FROM t.own)":
     sees(first, READ, before=["SET autocommit = 0"])
 for start in [], [RESET]:

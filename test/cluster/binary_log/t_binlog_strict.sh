@@ -15,6 +15,7 @@ must sql 1 "CREATE TABLE t.gate (id SERIAL); CREATE TABLE t.r (id INT PRIMARY KE
     CREATE TABLE t.m (a INT) ENGINE=MyISAM; CREATE SEQUENCE t.s NOCACHE INCREMENT BY 0 ENGINE=InnoDB; INSERT INTO t.k VALUES ('first')"
 must tables_equal "1 2" t.k
 for name in gate victim; do must session_open $name 1; done
+must is_silent session victim "SET wsrep_sync_wait = 0"
 is_past() { [ "$(status 1 lockstep_ordered_seqno)" -gt "$1" ]; }
 
 # replay STATEMENT: it has only locked a row that an earlier write-set of node2 changes.
@@ -46,7 +47,7 @@ expect_same "the origin has logged them as the applier has" "$(groups 2)" "$(gro
 expect "gtid_strict_mode is still on" is_strict 1
 expect "and the replicas need no check" replicas_are_sound 1
 
-must is_silent session victim "SET sql_log_bin = 0, wsrep_sync_wait = 0"
+must is_silent session victim "SET sql_log_bin = 0"
 replay "INSERT INTO t.k SELECT CONCAT('unlogged', id) FROM t.r"
 expect_same "its rows are not logged" 0 "$(binlog_rows 1 | grep -c ^unlogged)"
 

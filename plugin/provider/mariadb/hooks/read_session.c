@@ -142,24 +142,43 @@ static bool asks_for(void *connection, unsigned kinds)
            *(const char *)(const void *)ls_symbols.session_slot(dirty_reads, connection, NULL) == 0;
 }
 
-static bool creates_temporary_table(void)
+static bool may_name(const struct ls_server_table_use *use, const struct ls_piece name[2])
 {
-    if (!ls_session_creates_table() || !ls_statement_session_is_known()) {
-        return false;
-    }
-    const struct ls_sql_text text = ls_statement_session_text();
+    const struct ls_table_use_names *t = ls_table_use_names(use);
 
-    return ls_statement_parse(&text).temporary;
+    return t == NULL || t->db.str == NULL || t->name.str == NULL ||
+           (strcasecmp(t->db.str, name[0].data) == 0 && strcasecmp(t->name.str, name[1].data) == 0);
 }
 
-static int wait_after_reset(const struct ls_read_waiter *w, void *connection, bool *flag)
+/* A CREATE TABLE ... SELECT waits at a table that it reads, before it has dropped or created one.
+ * When it locks the new table, the server has taken that out of the statement's list. */
+static bool is_source_of_copy(void *connection, const void *handler)
+{
+    if (!ls_session_creates_table()) {
+        return false;
+    }
+    const struct ls_parsed *p = ls_parsed_find(connection);
+    struct ls_piece name[2];
+
+    if (p == NULL || ls_open_table_name(handler, name) == LS_OPEN_TABLE_UNKNOWN) {
+        return true;
+    }
+    const struct ls_server_table_use *t = (const void *)p->table;
+    while (t != NULL && !may_name(t, name)) {
+        t = t->next;
+    }
+    return t != NULL;
+}
+
+static int wait_after_reset(const struct ls_read_waiter *w, void *connection, const void *handler,
+                            bool *flag)
 {
     const unsigned kinds = LS_WSREP_SYNC_WAIT_BEFORE_READ |
                            LS_WSREP_SYNC_WAIT_BEFORE_UPDATE_DELETE |
                            LS_WSREP_SYNC_WAIT_BEFORE_INSERT_REPLACE;
     const bool is_dml = ls_session_reads_rows() || ls_session_command() == LS_COMMAND_ROWS;
 
-    if (!(is_dml || ls_session_evaluates() || creates_temporary_table()) ||
+    if (!(is_dml || ls_session_evaluates() || is_source_of_copy(connection, handler)) ||
         ls_symbols.has_priority(connection, 0) != 0) {
         return 0;
     }
@@ -194,7 +213,7 @@ static bool is_of_user(const void *handler)
 static bool lacks_wait(void *connection, const void *handler)
 {
     const bool is_due = ls_session_evaluates() || is_unwaited_write(connection) ||
-                        creates_temporary_table() ||
+                        is_source_of_copy(connection, handler) ||
                         (is_exempt && ls_session_selects() && is_of_user(handler));
 
     return is_due && ls_server_can_withhold_answer() && ls_symbols.is_local(connection) &&
@@ -213,9 +232,11 @@ static int wait_before_rows(const struct ls_read_waiter *w, void *connection, co
     if (is_checked) {
         return 0;
     }
-    return ls_server_is_killed()      ? LS_HA_ERR_ABORTED_BY_USER
-           : result == LS_READ_BLOCKS ? LS_HA_ERR_LOCK_DEADLOCK
-                                      : LS_HA_ERR_LOCK_WAIT_TIMEOUT;
+    /* An applier that needs the locks kills the statement too, but its client must see a conflict.
+     */
+    return result == LS_READ_BLOCKS ? LS_HA_ERR_LOCK_DEADLOCK
+           : ls_server_is_killed()  ? LS_HA_ERR_ABORTED_BY_USER
+                                    : LS_HA_ERR_LOCK_WAIT_TIMEOUT;
 }
 
 void ls_read_session_unlock(void)
@@ -305,7 +326,7 @@ int ls_read_session_lock(void *connection, const void *handler)
                                                                         : 0;
     }
     bool *flag = cleared_flag(connection);
-    return flag != NULL ? wait_after_reset(w, connection, flag)
+    return flag != NULL ? wait_after_reset(w, connection, handler, flag)
                         : wait_before_rows(w, connection, handler);
 }
 

@@ -1,6 +1,6 @@
 /* Says what wsrep_sync_wait asks of this thread's statement, and brings the wait to where the
  * server omits it: LOCK TABLES, a connection that a pool has reset (MDEV-41385), a subquery outside
- * a SELECT, and a write that begins a transaction or is one by itself.
+ * a SELECT, CREATE TABLE ... SELECT, and a write that begins a transaction or is one by itself.
  *
  * The server makes no call before these. The first one is that of InnoDB's external_lock(), when
  * the statement has its metadata locks and has read no row. */
