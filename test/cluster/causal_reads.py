@@ -36,6 +36,13 @@ def hold_back():
     return run(writer, ["BEGIN", "INSERT INTO t.gate VALUES ()", "UPDATE t.r SET v = v + 1", READ, "COMMIT"])
 
 
+def hold_back_ddl():
+    """The same, with DDL that takes the table's exclusive lock twice."""
+    value = hold_back()
+    writer.execute("ALTER TABLE t.r FORCE")
+    return value
+
+
 def waits_begun():
     return int(watcher.execute("SHOW GLOBAL STATUS LIKE 'wsrep_causal_reads'")[0][1])
 
@@ -45,10 +52,10 @@ def report(statements, found, wanted):
         print(f"{'; '.join(statements)}: {found}, not {wanted}")
 
 
-def sees(*statements, before=()):
+def sees(*statements, before=(), hold=hold_back):
     link = Connection(sys.argv[2])
     run(link, before)
-    value, begun = hold_back(), waits_begun()
+    value, begun = hold(), waits_begun()
     answer = pool.submit(run, link, statements)
     while not answer.done() and waits_begun() == begun:
         time.sleep(0.01)
@@ -114,6 +121,8 @@ for start in [], [RESET]:
     for statement in ("UPDATE t.r SET v = v WHERE @v := v", "DELETE FROM t.r WHERE (@v := v) < 0",
                       "INSERT INTO t.own SELECT NULL FROM t.r WHERE @v := v", f"REPLACE INTO t.own VALUES (@v := ({READ}))"):
         sees(*start, statement, "SELECT @v")
+for _ in range(3):
+    sees("UPDATE t.r SET v = v", READ, hold=hold_back_ddl)
 waits_once("SET @n = (SELECT COUNT(*) FROM t.own, t.r)")
 waits_once("SET autocommit = 0", "INSERT INTO t.own VALUES ()", "DELETE FROM t.own", f"SET @v = ({READ})", READ)
 waits_once("BEGIN", "INSERT INTO t.own VALUES ()", f"SET @v = ({READ})", READ)

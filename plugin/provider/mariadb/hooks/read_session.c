@@ -45,6 +45,9 @@ static _Thread_local struct {
 static _Thread_local bool is_exempt;
 /* The statement that is taking its tables on this thread has been checked at an earlier one. */
 static _Thread_local bool is_checked;
+/* The connection whose write on this thread has ended its wait, because an applier needs its locks.
+ */
+static _Thread_local const void *blocker;
 
 static const void *find_variable(const char *name)
 {
@@ -232,6 +235,7 @@ static int wait_before_rows(const struct ls_read_waiter *w, void *connection, co
     if (is_checked) {
         return 0;
     }
+    blocker = result == LS_READ_BLOCKS && is_unwaited_write(connection) ? connection : NULL;
     /* An applier that needs the locks kills the statement too, but its client must see a conflict.
      */
     return result == LS_READ_BLOCKS ? LS_HA_ERR_LOCK_DEADLOCK
@@ -353,9 +357,15 @@ void ls_read_session_release(bool has_sent)
     }
     const bool has_yielded =
         locking.connection == connection && locking.state == YIELDED && ls_session_error() != 0;
+    const bool has_blocked = blocker == connection && !has_sent;
     bool *flag = cleared_flag(connection);
 
     locking.state = UNCHECKED;
+    blocker = NULL;
+    if (has_blocked) {
+        /* Or its repetition would take the locks again before that applier has finished. */
+        (void)w->wait(waiter_ctx);
+    }
     if (flag != NULL && !ls_session_is_in_transaction()) {
         *flag = true;
     }
