@@ -72,11 +72,18 @@ class Case:
     features: list
     binlog: bool
     setup: list
-    sessions: list  # {"node": index from 0, "user": an account of the setup, or None for the administrator}
+    # {"node": index from 0, "user": an account of the setup, or None for the administrator}, and "waits": False for
+    # one that begins with wsrep_sync_wait=0
+    sessions: list
     steps: list
     note: str = ""
     conditions: Optional[Conditions] = None  # without them, the servers keep the settings of all cluster tests
     is_paced: bool = True  # the steps begin in their order. Otherwise the sessions only stay roughly abreast
+
+    def mix_waits(self) -> None:
+        """Every second session does not wait for its node, so that its writes meet those that are not applied yet."""
+        for place in self.sessions[1::2]:
+            place["waits"] = False
 
     def families(self):
         return {step.family for step in self.steps}

@@ -83,4 +83,5 @@ def generate(seed, nodes=3, steps=150, add=(), without=(), with_conditions=False
     case = Case(seed, sorted(features), has_binlog, setup, places, chosen, conditions=drawn)
     if drawn:
         episodes.Director(rng, case, model, nodes, tags).direct(drawn)
+    case.mix_waits()
     return case

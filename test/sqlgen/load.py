@@ -62,10 +62,11 @@ def set_up(nodes, case, timeout):
 
 
 class Session(threading.Thread):
-    def __init__(self, load, node, user):
+    def __init__(self, load, node, user, waits: bool):
         super().__init__(daemon=True)
         self.load, self.node = load, node
         self.login = {"user": user, "password": PASSWORD} if user else {}
+        self.settings = SHORT_WAITS if waits else f"{SHORT_WAITS}, wsrep_sync_wait = 0"
         self.steps = queue.SimpleQueue()
         self.outcomes = []
         self.given = self.ended = 0
@@ -119,7 +120,7 @@ class Session(threading.Thread):
         target = "" if step.target is None else f" {self.load.sessions[step.target].connection_id}"
         try:
             if not self.connection:
-                self.connection = self.node.connect(database=DATABASE, init_command=SHORT_WAITS,
+                self.connection = self.node.connect(database=DATABASE, init_command=self.settings,
                                                     client_flag=CLIENT.FOUND_ROWS, **self.login)
                 self.connection_id = self.connection.thread_id()
             with self.connection.cursor() as cursor:
@@ -154,7 +155,8 @@ class Load:
         self.progress = threading.Condition()
         self.last_progress = time.monotonic()
         self.is_stopped = False
-        self.sessions = [Session(self, nodes[place["node"]], place["user"]) for place in case.sessions]
+        self.sessions = [Session(self, nodes[place["node"]], place["user"], place.get("waits", True))
+                         for place in case.sessions]
 
     def run(self, timeout, is_broken=lambda: False, on_fault=None):
         """Returns False if no statement has ended for timeout seconds, or if is_broken() during a wait."""

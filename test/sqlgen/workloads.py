@@ -39,6 +39,7 @@ def generate_collisions(seed: int, steps: int, add: list[str], without: list[str
         unusable = set(conditions.NAMES) - UNPACED_CONDITIONS
         case.conditions = conditions.draw(rng, seed, NODES, add, {*without, *unusable}, case.binlog)
         episodes.Director(rng, case, model, NODES, tags).direct(case.conditions)
+    case.mix_waits()
     return case
 
 
