@@ -1,8 +1,14 @@
 # Lockstep: one library per second-level folder, each with the same few lines.
-cmake_minimum_required(VERSION 3.20)
+cmake_minimum_required(VERSION 4.4)
 project(lockstep VERSION 0.8.0 LANGUAGES C)
 
-set(CMAKE_C_STANDARD 11)
+if(CMAKE_C_COMPILER_ID STREQUAL "GNU" AND CMAKE_C_COMPILER_VERSION VERSION_LESS 16 OR
+   CMAKE_C_COMPILER_ID STREQUAL "Clang" AND CMAKE_C_COMPILER_VERSION VERSION_LESS 22)
+  message(FATAL_ERROR "Lockstep needs GCC 16 or clang 22, and ${CMAKE_C_COMPILER} is ${CMAKE_C_COMPILER_VERSION}. "
+                      "Name another compiler in CC, and remove ${CMAKE_BINARY_DIR}.")
+endif()
+
+set(CMAKE_C_STANDARD 23)
 set(CMAKE_C_STANDARD_REQUIRED ON)
 set(CMAKE_C_EXTENSIONS ON) # _GNU_SOURCE: pipe2, sched_setaffinity, fallocate
 set(CMAKE_POSITION_INDEPENDENT_CODE ON)
@@ -19,6 +25,8 @@ set(LS_SANITIZE "" CACHE STRING "address, thread, fuzzer or empty")
 add_compile_options(-Wall -Wextra -Wshadow -Wstrict-prototypes -Wmissing-prototypes
                     -Wpointer-arith -Wno-unused-parameter -fno-omit-frame-pointer
                     -fvisibility=hidden)
+# An initializer clears all of a union, and all padding. GCC otherwise clears only a union's first member.
+add_compile_options($<$<C_COMPILER_ID:GNU>:-fzero-init-padding-bits=all>)
 add_compile_definitions(_GNU_SOURCE LS_VERSION="${PROJECT_VERSION}" LS_VERSION_MAJOR=${PROJECT_VERSION_MAJOR}
                         LS_VERSION_MINOR=${PROJECT_VERSION_MINOR})
 if(LS_WERROR)

@@ -35,7 +35,7 @@ need() {
 }
 
 # clang_tool NAME: the one of version 14, which formats and judges as the code was written, or else the one that is there.
-clang_tool() { command -v "$1-14" || command -v "$1" || die "$1 is missing (scripts/install-deps installs it)"; }
+clang_tool() { command -v "$1-22" || die "$1-22 is missing (scripts/install-deps installs it)"; }
 
 # tracked PATTERN...: files of the checkout, whoever owns it.
 tracked() { git -c safe.directory="$LS_ROOT" -C "$LS_ROOT" ls-files "$@"; }
