@@ -440,7 +440,7 @@ void ls_cert_test(struct ls_cert *c, int64_t seqno, const struct ls_uuid *source
     struct trial t = trial_begin(c, seqno, source, ws);
     bool pass = true;
 
-    *out = (struct ls_cert_result){0};
+    *out = (struct ls_cert_result){};
     if (!has(ws, LS_WS_ROLLBACK)) {
         const bool in_range = last_seen_in_range(c, &t);
         out->ended = is_outdated(c, ws) || (in_range && is_of_former_holder(c, &t));
@@ -467,7 +467,7 @@ void ls_cert_preload(struct ls_cert *c, int64_t seqno, const struct ls_uuid *sou
 {
     struct trial t = trial_begin(c, seqno, source, ws);
 
-    *out = (struct ls_cert_result){0};
+    *out = (struct ls_cert_result){};
     if (!pass) {
         trial_fail(c, &t, out);
     } else {

@@ -63,7 +63,7 @@ void ls_fill_set_finish(struct ls_fill_set *set, size_t most)
 void ls_fill_set_free(struct ls_fill_set *set)
 {
     free(set->at);
-    *set = (struct ls_fill_set){0};
+    *set = (struct ls_fill_set){};
 }
 
 void *ls_fill_set_encode(const struct ls_fill_set *set, size_t *size)

@@ -16,8 +16,6 @@
 
 #include "wsrep/base/hash.h"
 
-#include <stdbool.h>
-
 #define LS_FILL_ANY 0
 
 /* A value of a parent, to which a child refers. */

@@ -39,7 +39,7 @@ void ls_id_tables_add(struct ls_id_tables *set, uint64_t table)
 void ls_id_tables_free(struct ls_id_tables *set)
 {
     free(set->at);
-    *set = (struct ls_id_tables){0};
+    *set = (struct ls_id_tables){};
 }
 
 /* The place at which the table is, or belongs. */

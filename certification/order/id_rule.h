@@ -16,7 +16,6 @@
 #ifndef LS_CERT_ORDER_ID_RULE_H
 #define LS_CERT_ORDER_ID_RULE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -68,7 +68,7 @@ void ls_id_sharing_note_ddl(struct ls_id_sharing *s, uint64_t ddl_key)
     for (size_t set = 0; set < LS_ID_SHARING_SETS; set++) {
         for (size_t i = 0; i < LS_ID_SHARING_WAYS; i++) {
             if (s->tables[set][i].ddl_key == ddl_key) {
-                s->tables[set][i] = (struct ls_id_shared_table){0};
+                s->tables[set][i] = (struct ls_id_shared_table){};
             }
         }
     }

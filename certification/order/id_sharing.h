@@ -12,7 +12,6 @@
 #ifndef LS_CERT_ORDER_ID_SHARING_H
 #define LS_CERT_ORDER_ID_SHARING_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

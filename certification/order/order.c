@@ -77,7 +77,7 @@ struct ls_stream_needs ls_stream_needs_of(const struct ls_table_traits *t,
 
     if (ls_table_has(t, LS_TRAIT_SEQUENCE) ||
         !ls_table_has(t, LS_TRAIT_INNODB | LS_TRAIT_UNKNOWN)) {
-        return (struct ls_stream_needs){0}; /* a stream holds no row locks there */
+        return (struct ls_stream_needs){}; /* a stream holds no row locks there */
     }
     return (struct ls_stream_needs){
         .excludes_table = !keys_name_locks(t) || w->text_keys == LS_TEXT_KEYS_CUT ||

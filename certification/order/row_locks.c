@@ -116,7 +116,7 @@ void ls_row_locks_free(struct ls_row_locks *set)
     }
     free(set->tables);
     free(set->slots);
-    *set = (struct ls_row_locks){0};
+    *set = (struct ls_row_locks){};
 }
 
 /* References conflict with exclusive keys in either order, and not with each other. */

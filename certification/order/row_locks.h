@@ -20,7 +20,6 @@
 #include "wsrep/base/hash.h"
 #include "wsrep/writeset/writeset.h"
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
@@ -41,7 +40,7 @@ struct ls_row_locks {
     struct ls_row_locks_table {
         uint64_t hash;
         char *names; /* the schema and the table, each followed by a NUL */
-    } * tables;
+    } *tables;
     uint32_t table_count;
     uint64_t checked; /* no post below this conflicts */
 };

@@ -3,8 +3,6 @@
 #ifndef LS_CERT_TRAITS_COLLATION_H
 #define LS_CERT_TRAITS_COLLATION_H
 
-#include <stdbool.h>
-
 #define LS_COLLATION_BINARY 63
 
 /* Named after the weight, in hex. */

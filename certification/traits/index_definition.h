@@ -2,7 +2,6 @@
 #ifndef LS_CERT_TRAITS_INDEX_DEFINITION_H
 #define LS_CERT_TRAITS_INDEX_DEFINITION_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -15,7 +15,6 @@
 #ifndef LS_CORE_BATCH_RULE_H
 #define LS_CORE_BATCH_RULE_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #define LS_BATCH_FULL 32 /* write-sets; more would save next to nothing */

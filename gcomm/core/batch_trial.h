@@ -9,7 +9,6 @@
 #ifndef LS_CORE_BATCH_TRIAL_H
 #define LS_CORE_BATCH_TRIAL_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #define LS_BATCH_WINDOW_US 100000

@@ -10,7 +10,6 @@
 #include "wsrep/base/key_id.h"
 #include "wsrep/base/uuid.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* The cluster formats that this release writes (rule 27, versions): its own, and that of the

@@ -3,8 +3,6 @@
 #ifndef LS_CORE_ENGINE_POLICY_H
 #define LS_CORE_ENGINE_POLICY_H
 
-#include <stdbool.h>
-
 #define LS_OTHER_ENGINES_OPTION "cluster.other_engines"
 /* The first that refuses by default, and refuses writes too. */
 #define LS_FORMAT_REFUSED_ENGINES 10

@@ -9,7 +9,6 @@
 #include "wsrep/base/hash.h"
 #include "wsrep/base/uuid.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 
 enum ls_entry_type {

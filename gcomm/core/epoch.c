@@ -348,7 +348,7 @@ void core_epoch_recall(struct ls_core *c, const struct ls_config *former)
 void core_epoch_bootstrap(struct ls_core *c, const struct ls_uuid *group, int64_t seqno,
                           uint16_t format)
 {
-    struct ls_config first = {0};
+    struct ls_config first = {};
     struct ls_member me = c->me;
     struct ls_action *a;
 
@@ -379,7 +379,7 @@ void core_epoch_bootstrap(struct ls_core *c, const struct ls_uuid *group, int64_
     core_lineage_link(c, &first);
     if (c->last.seqno != seqno) {
         struct ls_log_pos base = c->last;
-        struct ls_config none = {0};
+        struct ls_config none = {};
         base.seqno = seqno;
         /* Another history: no old entry may fit after it. */
         base.chain.lo ^= ls_prng_next(&c->prng);

@@ -52,7 +52,7 @@ void core_follower_become(struct ls_core *c, const struct ls_uuid *leader)
 void core_follower_forget_matches(struct ls_core *c)
 {
     c->term_first = 0;
-    c->follower.matched = (struct ls_log_pos){0};
+    c->follower.matched = (struct ls_log_pos){};
     c->follower.ack_index = 0;
     c->follower.highest_ack = 0;
     c->follower.unleased = 0;

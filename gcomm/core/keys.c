@@ -139,5 +139,5 @@ void core_keys_record(struct ls_core *c, struct ls_config *next)
     if (c->now_us <= c->keys.removal_until_us) {
         ls_trust_remove(next, &c->keys.removal);
     }
-    c->keys.removal = (struct ls_node_key){0};
+    c->keys.removal = (struct ls_node_key){};
 }

@@ -29,7 +29,7 @@
 void core_leader_propose(struct ls_core *c, enum ls_entry_type type, const struct ls_sub_id *sub,
                          uint8_t flags, uint32_t size, uint64_t hash, const void *payload)
 {
-    struct ls_entry e = {0};
+    struct ls_entry e = {};
 
     LS_ASSERT(c->role == LS_ROLE_LEADER);
     e.index = c->last.index + 1;

@@ -60,7 +60,7 @@ void core_lineage_link(const struct ls_core *c, struct ls_config *next)
 {
     struct ls_lineage now = {.view = c->latest.view, .view_seqno = c->latest.view_seqno};
 
-    next->previous = (struct ls_view_link){0};
+    next->previous = (struct ls_view_link){};
     /* During an IST the configuration is ahead of the log, and a bootstrap does not follow it. */
     if (now.view_seqno == 0 || now.view_seqno > c->last.seqno ||
         !ls_uuid_equal(&c->latest.group, &next->group)) {
@@ -76,7 +76,7 @@ void core_lineage_link_database(const struct ls_core *c, struct ls_config *first
 {
     const struct ls_lineage *own = &c->lineage;
 
-    first->previous = (struct ls_view_link){0};
+    first->previous = (struct ls_view_link){};
     if (own->count > 0 && own->position.seqno == seqno && own->view_seqno <= seqno &&
         ls_uuid_equal(&own->position.uuid, &first->group)) {
         first->previous = link_to(own);
@@ -192,7 +192,7 @@ enum ls_lineage_result core_lineage_check(struct ls_core *c, const struct peer *
  * forward. The stream brings the cuts that follow an earlier base. */
 void core_lineage_answer(struct ls_core *c, struct peer *p, struct ls_msg *welcome)
 {
-    struct ls_log_pos base = {0};
+    struct ls_log_pos base = {};
     enum ls_lineage_result result = core_lineage_check(c, p, welcome->u.welcome.config, &base);
 
     if (result == LS_LINEAGE_PROVEN && base.seqno >= welcome->u.welcome.joined_pos.seqno) {

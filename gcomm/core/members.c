@@ -103,7 +103,7 @@ static void act_welcome(struct ls_core *c, bool from_log, const struct ls_log_po
     a->u.welcome.from_log = from_log;
     a->u.welcome.fate = (uint8_t)c->fate;
     c->fate = LS_DATA_UNDECIDED;
-    c->lineage = (struct ls_lineage){0};
+    c->lineage = (struct ls_lineage){};
     a->u.welcome.base = *base;
     a->u.welcome.base_cut = base_cut;
     a->u.welcome.joined = *joined;
@@ -224,7 +224,7 @@ static void send_welcome(struct ls_core *c, struct peer *p, const struct ls_log_
                          const struct ls_config *config)
 {
     struct ls_msg *m;
-    struct ls_log_pos base = {0};
+    struct ls_log_pos base = {};
     bool from_log = core_reconfigure_can_continue(c, p);
     struct ls_log_pos before;
 
@@ -252,7 +252,7 @@ static void send_welcome(struct ls_core *c, struct peer *p, const struct ls_log_
     p->join.welcomed_us = c->now_us;
     p->progress.match = 0;
     p->progress.in_sst = false;
-    p->ack = (struct ls_log_pos){0};
+    p->ack = (struct ls_log_pos){};
     p->acked = 0;
 }
 
@@ -486,10 +486,9 @@ void core_members_on_join(struct ls_core *c, struct peer *p, const struct ls_msg
     p->join.member = m->u.join.me;
     p->join.pos = m->u.join.pos;
     p->join.need_state = m->u.join.need_state != 0;
-    p->join.lineage =
-        (m->flags & LS_JOIN_LINEAGE) != 0 ? m->u.join.lineage : (struct ls_lineage){0};
+    p->join.lineage = (m->flags & LS_JOIN_LINEAGE) != 0 ? m->u.join.lineage : (struct ls_lineage){};
     p->join.last_commit =
-        (m->flags & LS_JOIN_COMMIT) != 0 ? m->u.join.last_commit : (struct ls_log_pos){0};
+        (m->flags & LS_JOIN_COMMIT) != 0 ? m->u.join.last_commit : (struct ls_log_pos){};
     p->join.wanted_us = p->join.wanted ? p->join.wanted_us : c->now_us;
     p->join.wanted = true;
     core_reconfigure_propose(c);

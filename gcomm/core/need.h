@@ -2,7 +2,6 @@
 #ifndef LS_CORE_NEED_H
 #define LS_CORE_NEED_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 enum ls_need_kind {

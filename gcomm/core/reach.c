@@ -78,7 +78,7 @@ void core_reach_on_message(struct peer *p, const struct ls_msg *m)
 
 void core_reach_peer_up(struct ls_core *c, struct peer *p)
 {
-    p->reach = (struct peer_reach){0};
+    p->reach = (struct peer_reach){};
     report(c, p);
 }
 
@@ -125,7 +125,7 @@ uint32_t ls_core_ist_window_s(const struct ls_core *core)
 static struct want want_of(const struct ls_msg *join, const struct ls_lineage *lineage)
 {
     if (join->u.join.me.no_data) {
-        return (struct want){0};
+        return (struct want){};
     }
     if (join->u.join.need_state && lineage != NULL && ls_lineage_has_evidence(lineage)) {
         return (struct want){.known = true, .seqno = lineage->position.seqno};
@@ -134,7 +134,7 @@ static struct want want_of(const struct ls_msg *join, const struct ls_lineage *l
         return (struct want){
             .known = true, .index = join->u.join.pos.index, .seqno = join->u.join.pos.seqno};
     }
-    return (struct want){0};
+    return (struct want){};
 }
 
 void core_reach_on_join(struct ls_core *c, struct peer *p, const struct ls_msg *m)
@@ -145,7 +145,7 @@ void core_reach_on_join(struct ls_core *c, struct peer *p, const struct ls_msg *
                                   : p->epoch_known ? &p->epoch.group
                                                    : &c->latest.group;
 
-    p->reach.want = ls_uuid_equal(group, &c->latest.group) ? want_of(m, lineage) : (struct want){0};
+    p->reach.want = ls_uuid_equal(group, &c->latest.group) ? want_of(m, lineage) : (struct want){};
     p->reach.asked_us = c->now_us;
 }
 
@@ -300,7 +300,7 @@ static int describe(struct ls_core *c, const struct ls_member *m, char *out, siz
     const struct peer *p = core_peers_find(c, &m->id);
     struct reach r = ls_uuid_equal(&m->id, &c->me.id) ? own_reach(c)
                      : p != NULL && p->up             ? p->reach.log
-                                                      : (struct reach){0};
+                                                      : (struct reach){};
 
     if (!r.known) {
         return snprintf(out, size, ", %s unknown", m->name);
@@ -380,5 +380,5 @@ void core_reach_on_welcome(struct ls_core *c, const struct ls_uuid *from, const 
     if (leader != NULL && same && is_miss(m, &c->reach.want, &leader->reach.log)) {
         log_miss(c, &c->me.id, &c->reach.want, m->u.welcome.joined_pos.seqno, m->u.welcome.config);
     }
-    c->reach.want = (struct want){0};
+    c->reach.want = (struct want){};
 }

@@ -76,9 +76,9 @@ void core_read_grant_elected(struct ls_core *c)
 {
     const struct ls_config *configs[] = {&c->old, &c->latest};
 
-    c->read_lease.own_pace = (struct reader_pace){0};
+    c->read_lease.own_pace = (struct reader_pace){};
     for (uint32_t i = 0; i < c->peer_count; i++) {
-        c->peers[i].read_lease = (struct peer_read_lease){0};
+        c->peers[i].read_lease = (struct peer_read_lease){};
     }
     for (size_t k = 0; k < 2; k++) {
         for (uint32_t i = 0; i < configs[k]->count; i++) {

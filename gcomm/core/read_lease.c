@@ -110,7 +110,7 @@ struct ls_leased_read ls_core_leased_read(const struct ls_core *core)
     int64_t wanted_us = l->wanted_until_us - IDLE_US / 2;
 
     if (!core_read_lease_is_held(core) || leased_index(core) > core->commit) {
-        return (struct ls_leased_read){0};
+        return (struct ls_leased_read){};
     }
     return (struct ls_leased_read){.index = core->commit,
                                    .until_us = l->until_us < wanted_us ? l->until_us : wanted_us};

@@ -143,7 +143,7 @@ struct ls_restart_decision ls_restart_decide(const struct ls_restart_statement *
                                              size_t count, const struct ls_config *latest,
                                              const struct ls_config *old)
 {
-    struct ls_restart_decision d = {0};
+    struct ls_restart_decision d = {};
     struct roster r = {.count = 0};
     bool complete = collect_roster(all, count, &r, &d);
 

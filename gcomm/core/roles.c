@@ -46,7 +46,7 @@ static bool is_connected(const struct ls_core *c, const struct ls_uuid *id)
 static struct record find_record(const struct ls_core *c, const struct ls_member *m)
 {
     const struct ls_config *config = &c->latest;
-    struct record by_name = {0}, by_address = {0};
+    struct record by_name = {}, by_address = {};
     uint32_t namesakes = 0;
 
     for (uint32_t i = 0; i < config->count + config->missing_count; i++) {

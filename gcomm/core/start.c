@@ -260,7 +260,7 @@ static void check_position(const struct ls_start_evidence *ev, struct ls_start_p
 bool ls_start_view_fits(const struct ls_lineage *stored, const struct ls_config *config,
                         bool beyond_log)
 {
-    struct ls_lineage own = {0};
+    struct ls_lineage own = {};
     bool shared = false;
 
     for (uint32_t i = 0; i < config->count; i++) {

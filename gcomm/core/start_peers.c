@@ -263,7 +263,7 @@ static void add_met(struct ls_start_met *met, uint32_t address)
 static bool update_met(struct ls_start_peers *s, const struct ls_start_scene *now)
 {
     const struct ls_config *c = now->config;
-    struct ls_start_met next = {0};
+    struct ls_start_met next = {};
 
     for (uint32_t i = 0; i < c->count; i++) {
         const struct ls_member *m = &c->members[i];

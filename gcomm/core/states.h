@@ -7,8 +7,6 @@
 #ifndef LS_CORE_STATES_H
 #define LS_CORE_STATES_H
 
-#include <stdbool.h>
-
 /* Whether this node asks for admission, and what its data are worth.
  *
  * In every state but JOIN_NONE the node is *joining*. It repeats JOIN to its peers, or admits

@@ -82,7 +82,7 @@ static void control_free(struct control *k)
  * means an unknown version or a peer's bug. The entry cannot be skipped. */
 static bool control_decode(struct ls_core *c, const struct ls_entry *e, struct control *k)
 {
-    struct ls_error err = {0};
+    struct ls_error err = {};
     enum ls_rc rc = LS_OK;
 
     k->index = e->index;
@@ -616,7 +616,7 @@ void core_store_reset_log(struct ls_core *c, const struct ls_log_pos *base, int6
     c->log_held = base->index;
     c->unwritten = 0;
     c->term_first = 0;
-    c->follower.matched = (struct ls_log_pos){0};
+    c->follower.matched = (struct ls_log_pos){};
     for (uint32_t i = 0; i < c->peer_count; i++) {
         c->peers[i].acked = 0; /* counts again once the new log has reached it */
     }

@@ -56,7 +56,7 @@ struct ls_key_id ls_trust_key_of(const struct ls_trust *t, const struct ls_uuid 
             return t->nodes[i].key;
         }
     }
-    return (struct ls_key_id){0};
+    return (struct ls_key_id){};
 }
 
 static bool has_key(const struct ls_node_key *list, uint32_t count, const struct ls_key_id *key)

@@ -19,7 +19,7 @@ static void count(struct census *sum, bool here, uint8_t no_data, uint8_t replic
 
 static struct census census_of(const struct ls_config *c, const char *site)
 {
-    struct census sum = {0};
+    struct census sum = {};
 
     for (uint32_t i = 0; i < c->count; i++) {
         const struct ls_member *m = &c->members[i];
@@ -78,7 +78,7 @@ void ls_votes_move(const struct ls_config *before, struct ls_config *next, const
 
 bool ls_votes_suffice(const struct ls_config *c, const bool ready[LS_MAX_MEMBERS])
 {
-    uint32_t weight[2] = {0}, nodes[2] = {0}; /* of those that are not ready, and that are */
+    uint32_t weight[2] = {}, nodes[2] = {}; /* of those that are not ready, and that are */
     bool has_data = false;
 
     for (uint32_t i = 0; i < c->count; i++) {

@@ -126,7 +126,7 @@ static void watch_moves(struct ls_core *c)
                                                      : c->now_us;
     if (strcmp(w->preferred, c->committed.plan.writer) != 0) {
         memcpy(w->preferred, c->committed.plan.writer, sizeof(w->preferred));
-        w->history = (struct ls_writer_history){0};
+        w->history = (struct ls_writer_history){};
     }
     if (w->number != a->number) {
         w->witnessed = a->number == w->number + 1 && w->primary_since_us != 0 &&
@@ -211,7 +211,7 @@ void core_writer_peer_up(struct ls_core *c, struct peer *p, bool fresh)
     p->writer.told_us = 0;
     p->writer.up_us = c->now_us;
     if (fresh) {
-        p->writer.reported = (struct self_report){0};
+        p->writer.reported = (struct self_report){};
     }
 }
 

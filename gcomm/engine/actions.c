@@ -83,7 +83,7 @@ void engine_actions_commit_own(struct ls_engine *e, uint64_t index)
 
 bool engine_actions_flush_log(struct ls_engine *e)
 {
-    struct ls_error err = {0};
+    struct ls_error err = {};
     enum ls_rc rc;
 
     if (e->failed) {
@@ -184,7 +184,7 @@ static void append_entry(struct ls_engine *e, const struct ls_entry *asked)
     struct ls_entry copy = *asked;
     const struct ls_entry *entry = &copy;
     bool own = is_own(e, &entry->sub);
-    struct ls_error err = {0};
+    struct ls_error err = {};
 
     warn_of_older_files(e, &entry->sub);
     if (!e->message_verdicts) {
@@ -232,7 +232,7 @@ static bool lower_durable_mark(struct ls_engine *e, uint64_t to)
  * that the log reaches, and after it, because the sync thread may have raised it meanwhile. */
 static void truncate_log(struct ls_engine *e, uint64_t index)
 {
-    struct ls_error err = {0};
+    struct ls_error err = {};
 
     if (!engine_written_drain(e) || !lower_durable_mark(e, index - 1)) {
         return;
@@ -290,7 +290,7 @@ static void reset_log(struct ls_engine *e, const struct ls_log_pos *base, const 
                       size_t context_size)
 {
     struct ls_uuid group = ls_core_context_group(context, context_size);
-    struct ls_error err = {0};
+    struct ls_error err = {};
 
     if (!engine_written_drain(e)) {
         return;
@@ -316,7 +316,7 @@ static void reset_log(struct ls_engine *e, const struct ls_log_pos *base, const 
 /* A start takes the stored term for that of the entries which the log has lost (rule 56). */
 static bool sync_early(struct ls_engine *e)
 {
-    struct ls_error err = {0};
+    struct ls_error err = {};
 
     if (e->early.offered > e->early.committed && e->early.offered > ls_log_durable(e->log) &&
         ls_log_sync(e->log, &err) != LS_OK) {
@@ -400,7 +400,7 @@ static bool load_entries(struct ls_engine *e, const struct ls_msg *msg, struct l
 
 static void send_message(struct ls_engine *e, const struct ls_uuid *to, const struct ls_msg *msg)
 {
-    struct ls_net_payload payload = {0};
+    struct ls_net_payload payload = {};
     struct ls_piece pieces[4];
     uint64_t acquired = 0;
     enum ls_rc rc;

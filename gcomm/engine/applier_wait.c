@@ -22,7 +22,7 @@ void engine_applier_wait_destroy(struct ls_engine *e)
  * INT64_MAX: there is no other. */
 static int64_t applied_by_all(struct ls_engine *e)
 {
-    struct ls_core_status st = {0};
+    struct ls_core_status st = {};
     int64_t all = INT64_MAX;
 
     for (size_t i = 0; i < e->peer_count; i++) {

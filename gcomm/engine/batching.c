@@ -191,7 +191,7 @@ uint64_t engine_batching_take(struct ls_engine *e)
     batch.acknowledges = !leads && e->held_fed != b->acknowledged;
     const bool is_due = ls_batch_is_due(&batch);
     if (is_due) {
-        b->next = (struct ls_batch){0}; /* from here on, a client wakes the loop */
+        b->next = (struct ls_batch){}; /* from here on, a client wakes the loop */
     }
     ls_mutex_unlock(&e->mutex);
     b->acknowledged = e->held_fed;

@@ -75,7 +75,7 @@ static enum ls_rc watch_identity(struct ls_engine *e, struct ls_error *err)
 
 static void watch_files(struct ls_engine *e)
 {
-    struct ls_error err = {0};
+    struct ls_error err = {};
 
     if (e->left || e->log_shortened || !engine_actions_flush_log(e)) {
         return;

@@ -9,7 +9,7 @@
 
 static uint64_t median_loss(const struct disk_trend *t)
 {
-    uint64_t sorted[DISK_TREND_SAMPLES] = {0};
+    uint64_t sorted[DISK_TREND_SAMPLES] = {};
     unsigned intervals = t->count - 1;
 
     for (unsigned i = 0; i < intervals; i++) {

@@ -18,8 +18,6 @@
 #include "wsrep/base/error.h"
 #include "wsrep/os/tls.h"
 
-#include <stdbool.h>
-
 struct ls_engine;
 struct ls_submission;
 

@@ -160,7 +160,7 @@ static void bootstrap(struct ls_engine *e)
 /* A server without system tables would abort once it is primary, and leave a cluster behind. */
 static void ask_for_tables(struct ls_engine *e)
 {
-    struct ls_error err = {0};
+    struct ls_error err = {};
 
     engine_finish(e,
                   e->forming.chosen(e->forming.chosen_ctx, &err) != LS_OK

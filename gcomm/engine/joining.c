@@ -353,7 +353,7 @@ void engine_joining_welcomed(struct ls_engine *e, const struct ls_config *config
         !ls_uuid_is_zero(&e->identity.stored_id)) {
         ls_mutex_lock(&e->identity_mutex);
         e->identity.stored_id = ls_uuid_zero;
-        e->identity.ahead = (struct ls_ahead){0};
+        e->identity.ahead = (struct ls_ahead){};
         e->identity.commits_early = early;
         ls_mutex_unlock(&e->identity_mutex);
         (void)engine_recovery_write_identity(e);
@@ -462,7 +462,7 @@ static bool has_found_cluster(const struct ls_engine *e)
 static void update_port(struct ls_engine *e)
 {
     struct joining *j = &e->joining;
-    struct ls_error err = {0};
+    struct ls_error err = {};
     bool idle = e->opt.idle_port_us > 0 && e->now_us - j->started_us >= e->opt.idle_port_us &&
                 e->position.seqno < 0 && !has_found_cluster(e) && !engine_forming_is_active(e);
 

@@ -72,7 +72,7 @@ void engine_lag_tick(struct ls_engine *e)
         return;
     }
     if (me == NULL && e->open) {
-        *l = (struct lag){0}; /* it is a voter now */
+        *l = (struct lag){}; /* it is a voter now */
     } else if (me == NULL || !e->open) {
         l->marks.count =
             0; /* it may return to a cluster in which those seqnos mean other commits */

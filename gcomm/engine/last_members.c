@@ -98,7 +98,7 @@ static bool get_config(struct ls_reader *r, struct ls_config *config)
     size_t size = ls_get_u32(r);
     const uint8_t *bytes = ls_get_view(r, size);
 
-    *config = (struct ls_config){0};
+    *config = (struct ls_config){};
     return !r->failed && (size == 0 || ls_config_decode(bytes, size, config, NULL) == LS_OK);
 }
 

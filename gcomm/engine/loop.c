@@ -188,7 +188,7 @@ static void apply_params(struct ls_engine *e, struct ls_event *ev)
 
 static void take_requests(struct ls_engine *e)
 {
-    struct ls_event ev = {0};
+    struct ls_event ev = {};
     uint64_t *ids = NULL;
     size_t count = 0;
     bool leave;

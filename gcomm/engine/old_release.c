@@ -9,7 +9,7 @@
 #define WAYS_OUT                                                                                   \
     "Either stop all nodes, upgrade them and start them again. Or run Lockstep 0.7.0 on all "      \
     "nodes, this one too, run 'lockstepctl upgrade-format', and then upgrade node by node"
-_Static_assert(LS_RECORD_FORMAT_LOWEST == 9, "WAYS_OUT names the release of that format");
+static_assert(LS_RECORD_FORMAT_LOWEST == 9, "WAYS_OUT names the release of that format");
 
 /* Returns that configuration, or NULL. The entry that raises the format may yet be truncated. */
 static const struct ls_config *find_outdated(const struct ls_core_status *st)

@@ -181,7 +181,7 @@ static void follow_stored(struct ls_engine *e)
 
     if (now.cursor < last->cursor) { /* the log was dropped */
         p->unstored_count = 0;
-        p->stored = (struct taken){0};
+        p->stored = (struct taken){};
     } else if (now.cut != last->cut) {
         p->unstored_count -= p->unstored_count == UNSTORED_MAX;
         p->unstored[p->unstored_count++] = now;

@@ -121,7 +121,7 @@ void engine_read_index_withdraw(struct ls_engine *e)
     struct ls_leased_read now = ls_core_leased_read(e->core);
     if (!is_published(e, &now)) {
         ls_mutex_lock(&e->mutex);
-        e->leased = (struct ls_leased_read){0};
+        e->leased = (struct ls_leased_read){};
         ls_mutex_unlock(&e->mutex);
     }
 }

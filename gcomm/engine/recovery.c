@@ -61,7 +61,7 @@ static enum ls_rc open_log(struct ls_engine *e, bool rebooted, bool *damaged, st
 
 bool engine_recovery_write_identity(struct ls_engine *e)
 {
-    struct ls_error err = {0};
+    struct ls_error err = {};
     enum ls_rc rc;
 
     engine_watchdog_disk_begin(e);
@@ -77,7 +77,7 @@ bool engine_recovery_write_identity(struct ls_engine *e)
 
 void ls_engine_mark_paused(struct ls_engine *e, int64_t seqno)
 {
-    struct ls_error err = {0};
+    struct ls_error err = {};
 
     ls_mutex_lock(&e->identity_mutex);
     e->identity.paused_seqno = seqno;
@@ -310,7 +310,7 @@ static enum ls_rc read_identity(struct ls_engine *e, struct opening *o, struct l
 /* Which segments are read depends on the database's position. */
 static enum ls_rc read_files(struct ls_engine *e, struct opening *o, struct ls_error *err)
 {
-    struct ls_error why = {0};
+    struct ls_error why = {};
     bool damaged = false;
     enum ls_rc rc = e->identity_file == NULL ? read_identity(e, o, err) : LS_OK;
 
@@ -431,7 +431,7 @@ enum ls_rc engine_recovery_open(struct ls_engine *e, const struct ls_engine_stat
 /* clean: the loop is over and the log is as the core saw it last. */
 void engine_recovery_close(struct ls_engine *e, bool clean)
 {
-    struct ls_error err = {0};
+    struct ls_error err = {};
 
     if (e->log != NULL && clean) {
         enum ls_rc rc = ls_log_sync(e->log, &err);

@@ -40,7 +40,7 @@ static bool has_lost_log(const struct ls_engine *e, const struct last_members *m
 void engine_restart_open(struct ls_engine *e, const struct ls_identity *before)
 {
     struct last_members *m = ls_alloc_raw(sizeof(*m));
-    struct ls_error err = {0};
+    struct ls_error err = {};
 
     enum ls_rc rc = last_members_read(e->opt.data_dir, m, &err);
     if (rc == LS_OK && has_lost_log(e, m, before)) {
@@ -84,7 +84,7 @@ static bool is_full(const struct ls_config *config, const struct ls_uuid *id)
 /* An outdated file could make a former minority restart the cluster, so it never stays. */
 static void remove_members(struct ls_engine *e)
 {
-    struct ls_error err = {0};
+    struct ls_error err = {};
 
     if (e->restart.stored != STORED_NOTHING &&
         last_members_remove(e->opt.data_dir, &err) != LS_OK) {
@@ -96,7 +96,7 @@ static void remove_members(struct ls_engine *e)
 static void store_members(struct ls_engine *e, const struct ls_core_status *st)
 {
     struct last_members *m = ls_alloc(sizeof(*m));
-    struct ls_error err = {0};
+    struct ls_error err = {};
 
     m->member_incarnation = e->identity.incarnation;
     m->id = e->identity.id;

@@ -215,7 +215,7 @@ static void report(struct ls_engine *e, uint32_t now_s)
 void engine_retention_tick(struct ls_engine *e)
 {
     struct retention *r = &e->retention;
-    struct ls_error err = {0};
+    struct ls_error err = {};
 
     if (!engine_actions_flush_log(e)) {
         return;

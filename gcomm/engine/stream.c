@@ -201,7 +201,7 @@ static void note_cut(struct stream *s, const struct ls_entry *e)
 
 static enum ls_rc decode_config(struct ls_stream_event *out)
 {
-    struct ls_error err = {0};
+    struct ls_error err = {};
     enum ls_rc rc;
 
     out->config = ls_alloc_raw(sizeof(*out->config));
@@ -289,7 +289,7 @@ static enum ls_rc next_event(struct ls_engine *e, struct ls_stream_event *out,
  * left of the stream and puts LEFT. */
 enum ls_rc ls_engine_next(struct ls_engine *e, struct ls_stream_event *out)
 {
-    struct ls_log_held held = {0};
+    struct ls_log_held held = {};
     enum ls_rc rc;
 
     for (;;) {

@@ -13,7 +13,7 @@
  * changed says nothing of it. */
 static void write_mark(struct ls_engine *e)
 {
-    struct ls_error err = {0};
+    struct ls_error err = {};
     uint64_t durable;
 
     ls_mutex_lock(&e->identity_mutex);
@@ -60,7 +60,7 @@ static void run_sync(struct ls_engine *e)
 {
     struct sync *s = &e->sync;
     uint64_t asked = s->asked;
-    struct ls_error err = {0};
+    struct ls_error err = {};
     enum ls_rc rc;
 
     s->since_us = ls_clock_us();
@@ -197,7 +197,7 @@ int64_t engine_sync_since(struct ls_engine *e)
 void engine_sync_collect(struct ls_engine *e)
 {
     struct sync *s = &e->sync;
-    struct ls_error err = {0};
+    struct ls_error err = {};
     uint64_t durable;
     bool failed;
 

@@ -33,7 +33,7 @@ static void set_anchors(struct ls_engine *e)
 {
     const struct ls_trust *t = &current_config(e)->trust;
     const struct ls_key_lines *file = &e->trust.file;
-    struct ls_key_list anchors = {0};
+    struct ls_key_list anchors = {};
 
     for (uint32_t i = 0; i < file->revoked.count && i < LS_MAX_REMOVED; i++) {
         add_anchor(&anchors, &file->revoked.keys[i]);

@@ -39,7 +39,7 @@ void engine_written_collect(struct ls_engine *e)
 
 bool engine_written_drain(struct ls_engine *e)
 {
-    struct ls_error err = {0};
+    struct ls_error err = {};
 
     if (e->log_writing) {
         engine_watchdog_disk_begin(e);

@@ -43,7 +43,7 @@ struct ls_archived ls_archive_pop(struct ls_log *log)
 void ls_archive_free(struct ls_archive *a)
 {
     free(a->segments);
-    *a = (struct ls_archive){0};
+    *a = (struct ls_archive){};
 }
 
 struct ls_log_pos ls_archive_base(const struct ls_log *log, size_t i)

@@ -8,8 +8,6 @@
 
 #include "wsrep/base/error.h"
 
-#include <stdbool.h>
-
 /* Afterwards dir has neither a log nor an identity file. */
 enum ls_rc ls_aside_put(const char *dir, struct ls_error *err);
 bool ls_aside_exists(const char *dir);

@@ -223,7 +223,7 @@ static enum ls_rc put_entry(struct ls_log_copy *c, const struct ls_log_origin *f
 {
     uint64_t key = ls_log_segment_key(c->header.log_key, c->header.number);
     uint64_t offset = c->buffer_offset + c->buffer_size;
-    struct ls_entry_head head = {0};
+    struct ls_entry_head head = {};
     enum ls_rc rc = put_zeros(c, ls_log_head_bytes(c->cipher != NULL), err);
 
     e.verdict = e.type == LS_ENTRY_WRITESET ? e.verdict : LS_VERDICT_PASS;

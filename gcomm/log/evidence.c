@@ -105,7 +105,7 @@ void ls_evidence_collect(const struct ls_evidence_source *from, struct ls_start_
 {
     const struct ls_identity *id = from->identity;
     struct scan s = {.from = from, .out = out};
-    struct ls_config last = {0};
+    struct ls_config last = {};
 
     *out = (struct ls_start_files){
         .identity = from->identity_state == LS_OK           ? LS_FOUND_WHOLE

@@ -7,7 +7,6 @@
 #include "wsrep/base/error.h"
 #include "wsrep/os/cipher.h"
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
@@ -37,7 +36,7 @@ struct ls_wrapped_key {
     uint8_t secret[LS_CIPHER_KEY_BYTES + sizeof(struct ls_hash128)];
     uint8_t tag[LS_CIPHER_TAG_BYTES];
 };
-_Static_assert(sizeof(struct ls_wrapped_key) == 76, "wrapped key layout");
+static_assert(sizeof(struct ls_wrapped_key) == 76, "wrapped key layout");
 
 struct ls_segment_header {
     uint16_t format;
@@ -77,7 +76,7 @@ struct ls_entry_header {
     uint8_t zero;
     uint8_t verdict; /* coded, see ls_log_verdict_code() */
 };
-_Static_assert(sizeof(struct ls_entry_header) == 112, "entry header layout");
+static_assert(sizeof(struct ls_entry_header) == 112, "entry header layout");
 #define LS_ENTRY_HEADER_BYTES sizeof(struct ls_entry_header)
 #define LS_ENTRY_VERDICT_OFFSET 111
 
@@ -88,7 +87,7 @@ struct ls_entry_head {
     uint8_t tag[LS_CIPHER_TAG_BYTES];
     uint32_t zero;
 };
-_Static_assert(sizeof(struct ls_entry_head) == 144, "encrypted entry layout");
+static_assert(sizeof(struct ls_entry_head) == 144, "encrypted entry layout");
 
 static inline size_t ls_log_head_bytes(bool encrypted)
 {

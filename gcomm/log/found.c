@@ -75,7 +75,7 @@ enum ls_rc ls_found_read_all(int fd, const char *path, struct ls_pages *out, siz
     uint64_t bytes = 0;
     enum ls_rc rc = ls_file_size(fd, &bytes, path, err);
 
-    *out = rc == LS_OK ? ls_pages_alloc((size_t)bytes + 1) : (struct ls_pages){0};
+    *out = rc == LS_OK ? ls_pages_alloc((size_t)bytes + 1) : (struct ls_pages){};
     if (rc == LS_OK && out->at == NULL) {
         rc =
             ls_error_set(err, LS_E_NOMEM, "no memory to read %" PRIu64 " bytes of %s", bytes, path);
@@ -172,7 +172,7 @@ static enum ls_rc complete_headers(const struct ls_log *log, struct ls_found *fo
 
 enum ls_rc ls_found_list(const struct ls_log *log, struct ls_found *out, struct ls_error *err)
 {
-    *out = (struct ls_found){0};
+    *out = (struct ls_found){};
     enum ls_rc rc = list_files(log, out, err);
 
     for (size_t i = 0; i < out->count && rc == LS_OK; i++) {
@@ -196,7 +196,7 @@ void ls_found_free(struct ls_found *found)
         free(found->files[i].path);
     }
     free(found->files);
-    *found = (struct ls_found){0};
+    *found = (struct ls_found){};
 }
 
 /* ---- what a restart needs (rule 21) ---- */
@@ -217,7 +217,7 @@ static bool has_all_results(const struct ls_found_file *f)
     struct ls_cipher *cipher = NULL;
     struct ls_scan scan;
     struct ls_entry e;
-    struct ls_pages data = {0};
+    struct ls_pages data = {};
     size_t size = 0, at;
     bool all = true;
     int fd = -1;

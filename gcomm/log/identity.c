@@ -46,7 +46,6 @@
 #include "wsrep/os/file.h"
 
 #include <limits.h>
-#include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>

@@ -32,7 +32,7 @@ static void add_id(struct id_set *set, uint32_t id)
 /* Under the lock. */
 static struct id_set ids_in_use(const struct ls_log *log)
 {
-    struct id_set set = {0};
+    struct id_set set = {};
 
     for (size_t i = 0; i < log->archive.count; i++) {
         add_id(&set, log->archive.segments[i].key_id);
@@ -109,7 +109,7 @@ enum ls_rc ls_log_set_keys(struct ls_log *log, const char *key_file, bool decryp
 /* The key for new segments, or the newest one. Its ID is 0 if there is none. */
 static struct ls_log_key copy_key(struct ls_log *log, bool to_write)
 {
-    struct ls_log_key copy = {0};
+    struct ls_log_key copy = {};
 
     ls_mutex_lock(&log->lock);
     const struct ls_log_key *key =

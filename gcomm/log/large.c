@@ -78,7 +78,7 @@ static void write_entry(struct ls_large_write *w, const struct ls_piece *pieces,
     const struct ls_segment *s = w->segment;
     size_t head_bytes = ls_log_head_bytes(s->cipher != NULL);
     uint64_t at = s->used + head_bytes;
-    struct ls_cipher_run run = {0};
+    struct ls_cipher_run run = {};
     int pace_fd = -1; /* without it, the write is not paced */
 
     if (s->cipher != NULL) {

@@ -425,7 +425,7 @@ enum ls_rc ls_log_reset(struct ls_log *log, const struct ls_log_pos *base, const
         free(fresh);
         return ls_log_fail(log, &why, err);
     }
-    ls_prefetch_forget(log, &(struct ls_log_pos){0});
+    ls_prefetch_forget(log, &(struct ls_log_pos){});
     replace_table(log, s, fresh, &old, &old_count);
     /* The archive, which may be thousands of files, goes with the next purges. */
     rc = drop_old_segments(log, old, old_count, &why);

@@ -20,7 +20,6 @@
 #include "wsrep/base/error.h"
 #include "wsrep/base/hash.h"
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

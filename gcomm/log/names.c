@@ -195,7 +195,7 @@ static enum ls_rc survey_file(const struct file *f, struct survey *s, struct ls_
 
 static enum ls_rc survey_dir(const char *dir, struct survey *s, struct ls_error *err)
 {
-    *s = (struct survey){0};
+    *s = (struct survey){};
     enum ls_rc rc = walk(dir, survey_file, s, err);
 
     s->old = s->old || (s->has_old && !s->has_new);

@@ -10,7 +10,6 @@
 
 #include "wsrep/base/error.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #define LS_LOG_PREFIX "lockstep-"

@@ -194,7 +194,7 @@ bool ls_log_peek(struct ls_log *log, uint64_t index, struct ls_entry *out)
 
 bool ls_log_hold(struct ls_log *log, uint64_t index, struct ls_log_held *out)
 {
-    struct ls_offsets_way way = {0};
+    struct ls_offsets_way way = {};
     const uint8_t *map;
     struct ls_segment *s = hold_entry(log, index, &way, &map);
 
@@ -533,7 +533,7 @@ void ls_log_set_verdict(struct ls_log *log, uint64_t index, enum ls_verdict verd
 
 void ls_log_get_stats(struct ls_log *log, struct ls_log_stats *out)
 {
-    *out = (struct ls_log_stats){0};
+    *out = (struct ls_log_stats){};
     ls_mutex_lock(&log->lock);
     out->spare_bytes = log->spare_bytes;
     out->bytes = ls_log_table_bytes(log) + log->archive.bytes + out->spare_bytes;

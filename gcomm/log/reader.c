@@ -225,7 +225,7 @@ void ls_log_files_free(struct ls_log_files *files)
     free(files->dir);
     free(files->key_file);
     free(files->parts);
-    *files = (struct ls_log_files){0};
+    *files = (struct ls_log_files){};
 }
 
 size_t ls_log_files_find_seqno(const struct ls_log_files *files, int64_t seqno)

@@ -119,7 +119,7 @@ static enum ls_rc load_segment(struct recovery *r, size_t i, struct ls_error *er
     const struct ls_found_file *f = &r->files[i];
     struct ls_segment *s = NULL;
     struct ls_scan scan;
-    struct ls_pages data = {0};
+    struct ls_pages data = {};
     size_t got;
     int fd;
     enum ls_rc rc =
@@ -170,7 +170,7 @@ static enum ls_rc scan_rest(struct recovery *r, const struct ls_found_file *f, s
         .generation = r->generation,
         .durable = r->durable,
         .data = NULL};
-    struct ls_pages data = {0};
+    struct ls_pages data = {};
     size_t got;
     int fd;
     enum ls_rc rc;

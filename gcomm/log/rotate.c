@@ -55,7 +55,7 @@ static void rewrap_archived(struct ls_log *log, size_t i)
 {
     struct ls_archived *a = &log->archive.segments[i];
     char *path = ls_log_segment_path(log, a->number);
-    struct ls_error why = {0};
+    struct ls_error why = {};
     int fd = -1;
     enum ls_rc rc = path != NULL ? ls_file_open(path, LS_FILE_WRITE, &fd, &why) : LS_E_NOMEM;
 

@@ -30,7 +30,7 @@
 #define HASHES_BYTES (sizeof(uint64_t) + sizeof(struct ls_hash128))
 #define CHAIN_AT LS_CIPHER_KEY_BYTES /* in what is wrapped */
 
-_Static_assert(offsetof(struct ls_entry_header, chain) == HASHES_AT + 8, "the hashes are adjacent");
+static_assert(offsetof(struct ls_entry_header, chain) == HASHES_AT + 8, "the hashes are adjacent");
 
 static bool crypt_key(struct ls_segment_header *h, const uint8_t key[LS_CIPHER_KEY_BYTES],
                       bool encrypt, const void *in, void *out)

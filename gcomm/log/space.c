@@ -414,7 +414,7 @@ void ls_log_move_all(const char *from, const char *to)
             break;
         }
         if (asprintf(&new, "%s/%s", to, list.names[i]) >= 0) {
-            struct ls_error err = {0};
+            struct ls_error err = {};
             if (ls_file_rename(old, new, &err) != LS_OK) {
                 ls_warn("A file of the write-set log stays behind: %s. This node may need an SST",
                         err.text);

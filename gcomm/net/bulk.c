@@ -144,7 +144,7 @@ static bool write_job(struct conn *c, struct peer *p, size_t *total)
 {
     struct ls_piece pieces[JOB_PIECES + 1];
     struct bulk_job *job = p->jobs;
-    struct ls_error err = {0};
+    struct ls_error err = {};
     size_t written;
     size_t n;
 
@@ -182,7 +182,7 @@ void ls_bulk_pump(struct conn *c)
 
 static void dial_bulk(struct ls_net *net, struct peer *p)
 {
-    struct ls_error err = {0};
+    struct ls_error err = {};
     struct conn *c;
 
     if (!ls_dial_connect(net, p->dial, LS_HELLO_BULK, &c, &err)) {
@@ -267,7 +267,7 @@ void ls_bulk_tick(struct ls_net *net, int64_t now_us)
 void ls_bulk_chunk(struct conn *c, const struct ls_frame *f, const uint8_t *body)
 {
     struct ls_net *net = c->net;
-    struct ls_error err = {0};
+    struct ls_error err = {};
     struct ls_chunk chunk;
 
     if (ls_chunk_decode(f, body, &chunk, &err) != LS_OK) {

@@ -164,7 +164,7 @@ static void protocol_error(struct conn *c, const char *why)
 static void handle_message(struct conn *c, const struct ls_frame *f, const uint8_t *body)
 {
     struct ls_net *net = c->net;
-    struct ls_error err = {0};
+    struct ls_error err = {};
     struct ls_msg msg;
     enum ls_rc rc = ls_wire_message_decode(&net->decoder, f, body, body + f->body_size, &msg, &err);
 
@@ -178,7 +178,7 @@ static void handle_message(struct conn *c, const struct ls_frame *f, const uint8
 static void handle_signal(struct conn *c, const struct ls_frame *f, const uint8_t *body)
 {
     struct ls_net *net = c->net;
-    struct ls_error err = {0};
+    struct ls_error err = {};
     uint64_t value;
 
     if (f->payload_size != 0 || ls_signal_decode(body, f->body_size, &value, &err) != LS_OK) {
@@ -247,7 +247,7 @@ void ls_conn_parse(struct conn *c)
            !c->broken && c->in_len - c->in_pos >= LS_FRAME_HEADER_SIZE) {
         const uint8_t *head = c->in + c->in_pos;
         const uint8_t *body = head + LS_FRAME_HEADER_SIZE;
-        struct ls_error err = {0};
+        struct ls_error err = {};
         struct ls_frame f;
 
         if (ls_frame_open(head, &f, &err) != LS_OK) {
@@ -323,7 +323,7 @@ static bool reserve_input(struct conn *c)
 /* One read of at most max bytes; false when there is nothing more to do in this turn. */
 static bool read_some(struct conn *c, size_t max, size_t *got)
 {
-    struct ls_error err = {0};
+    struct ls_error err = {};
     size_t space;
     enum ls_rc rc;
 
@@ -429,7 +429,7 @@ static bool write_out(struct conn *c, const struct ls_piece *more, size_t more_c
 {
     struct ls_piece pieces[2 * WRITE_PIECES];
     size_t queued = c->out.bytes;
-    struct ls_error err = {0};
+    struct ls_error err = {};
     size_t n = ls_outq_pieces(&c->out, pieces, WRITE_PIECES);
     size_t written;
 

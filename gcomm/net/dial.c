@@ -225,7 +225,7 @@ static void add_name(struct ls_net *net, const struct ls_address *a, unsigned so
 void ls_dial_add(struct ls_net *net, const char *text, unsigned source,
                  const struct ls_uuid *expected)
 {
-    struct ls_error err = {0};
+    struct ls_error err = {};
     struct ls_address a;
     struct endpoint *e;
     char numeric[LS_TCP_ADDR_SIZE];
@@ -467,7 +467,7 @@ void ls_dial_found(struct conn *c, const struct ls_uuid *id)
 
 static void dial(struct ls_net *net, struct endpoint *e)
 {
-    struct ls_error err = {0};
+    struct ls_error err = {};
     struct conn *c;
 
     e->dialled_us = ls_clock_us();

@@ -94,7 +94,7 @@ static void send_hello(struct conn *c)
 
 static bool secure(struct conn *c)
 {
-    struct ls_error err = {0};
+    struct ls_error err = {};
 
     if (ls_tcp_secure(c->tcp, c->net->tls, !c->dialled, &err) == LS_OK) {
         return true;
@@ -121,7 +121,7 @@ static bool wants_tls(const struct conn *c)
 
 bool ls_handshake_detect(struct conn *c)
 {
-    struct ls_error err = {0};
+    struct ls_error err = {};
     uint8_t first = 0;
     enum ls_rc rc = ls_tcp_peek(c->tcp, &first, &err);
 
@@ -309,7 +309,7 @@ static void gossip_to_peers(const struct conn *newcomer)
 void ls_handshake_gossip(struct conn *c, const uint8_t *body, size_t size)
 {
     struct ls_hello h;
-    struct ls_error err = {0};
+    struct ls_error err = {};
 
     if (ls_hello_decode(body, size, &h, &err) != LS_OK || !ls_uuid_equal(&h.id, &c->peer->id)) {
         ls_net_warn(c->net, ls_conn_warn_key(c),
@@ -603,7 +603,7 @@ static void settle_bulk(struct conn *c)
 
 static void settle_sst(struct conn *c, const struct ls_hello *h)
 {
-    struct ls_error err = {0};
+    struct ls_error err = {};
     enum ls_rc rc = ls_sst_check(c, h, &err);
 
     if (rc != LS_OK) {
@@ -621,7 +621,7 @@ static void settle_sst(struct conn *c, const struct ls_hello *h)
 static void handle_hello(struct conn *c, const uint8_t *body, size_t size)
 {
     struct ls_hello h;
-    struct ls_error err = {0};
+    struct ls_error err = {};
     struct peer *p;
 
     if (ls_hello_decode(body, size, &h, &err) != LS_OK) {
@@ -713,7 +713,7 @@ static void handle_start(struct conn *c)
 static void handle_refused(struct conn *c, const uint8_t *body, size_t size)
 {
     char text[LS_REFUSED_TEXT_SIZE];
-    struct ls_error err = {0};
+    struct ls_error err = {};
     uint8_t code;
 
     if (ls_refused_decode(body, size, &code, text, &err) != LS_OK) {

@@ -31,7 +31,7 @@ bool ls_ipv6_only(const struct ls_dns_result *result)
 
 void ls_ipv6_needed(struct ls_net *net, const char *host)
 {
-    struct ls_error err = {0};
+    struct ls_error err = {};
 
     if (net->ipv6_host[0] == '\0') {
         (void)snprintf(net->ipv6_host, sizeof(net->ipv6_host), "%s", host);

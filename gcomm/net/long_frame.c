@@ -44,7 +44,7 @@ void ls_long_frame_complete(struct conn *c)
     net->decoder.hashed = true;
     net->decoder.payload_hash = ls_hasher_result(c->long_frame.hasher);
     ls_hasher_destroy(c->long_frame.hasher);
-    c->long_frame = (struct long_frame){0};
+    c->long_frame = (struct long_frame){};
 
     uint8_t *in = malloc(rest + 1);
     if (in == NULL) {

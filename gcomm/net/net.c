@@ -406,7 +406,7 @@ enum ls_rc ls_net_send(struct ls_net *net, const struct ls_uuid *to, const struc
                        const struct ls_net_payload *payload)
 {
     struct conn *c = main_of(net, to);
-    struct ls_net_payload rest = payload != NULL ? *payload : (struct ls_net_payload){0};
+    struct ls_net_payload rest = payload != NULL ? *payload : (struct ls_net_payload){};
     enum ls_rc rc = c == NULL ? LS_E_CLOSED : ls_conn_send_message(c, msg, &rest);
 
     if (rest.release != NULL) { /* the queue has not taken it */

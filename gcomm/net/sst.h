@@ -9,7 +9,6 @@
 #include "wsrep/base/error.h"
 #include "wsrep/base/uuid.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 
 struct ls_net;

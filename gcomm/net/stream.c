@@ -57,7 +57,7 @@ void ls_stream_start(struct conn *c)
     }
     ls_conn_signal(c, LS_FRAME_COMPRESS, 0);
     z->wire = c->out; /* what is queued up to the signal goes out as it is */
-    c->out = (struct ls_outq){0};
+    c->out = (struct ls_outq){};
     c->zout = z;
 }
 
@@ -93,9 +93,10 @@ static size_t turn_budget(const struct compressed_out *z)
 {
     int64_t bytes = z->yielded_us == 0 ? 0 : (ls_clock_us() - z->yielded_us) * BYTES_PER_US;
 
-    return bytes < (int64_t)TURN_BYTES_MIN   ? TURN_BYTES_MIN
-           : bytes > (int64_t)TURN_BYTES_MAX ? TURN_BYTES_MAX
-                                             : (size_t)bytes;
+    if (bytes < (int64_t)TURN_BYTES_MIN) {
+        return TURN_BYTES_MIN;
+    }
+    return bytes > (int64_t)TURN_BYTES_MAX ? TURN_BYTES_MAX : (size_t)bytes;
 }
 
 static enum ls_rc compress_block(struct conn *c, const struct ls_piece *pieces, size_t count,

@@ -4,7 +4,6 @@
 #include "wsrep/base/logger.h"
 #include "wsrep/os/address.h"
 
-#include <stdbool.h>
 #include <stdio.h>
 #include <string.h>
 

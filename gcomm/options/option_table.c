@@ -201,7 +201,7 @@ const struct ls_option_def ls_provider_option_defs[] = {
     {"ack.level", LS_OPT_ENUM, DYN | QUIET, "majority", ONE_OF("majority|all|applied")},
 };
 
-_Static_assert(LS_RECORD_FORMAT_LOWEST == 9 && LS_RECORD_FORMAT == 10, "the options cluster.*");
+static_assert(LS_RECORD_FORMAT_LOWEST == 9 && LS_RECORD_FORMAT == 10, "the options cluster.*");
 
 const size_t ls_provider_option_count =
     sizeof(ls_provider_option_defs) / sizeof(ls_provider_option_defs[0]);

@@ -412,7 +412,7 @@ static enum ls_rc load_pair(struct ls_options *o, const struct ls_option_pair *p
                             bool unknown_ok, struct ls_error *unknown, struct ls_error *err)
 {
     const struct ls_option_def *def = ls_options_find(o, pair->name);
-    struct ls_error why = {0};
+    struct ls_error why = {};
     enum ls_rc rc;
 
     if (def == NULL) {

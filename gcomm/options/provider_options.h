@@ -11,7 +11,6 @@
 #include "wsrep/base/options.h"
 #include "wsrep/base/uuid.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #define LS_SETTING_HOST_SIZE 256

@@ -2,8 +2,6 @@
 #ifndef LS_OPTIONS_TYPED_VALUE_H
 #define LS_OPTIONS_TYPED_VALUE_H
 
-#include <stdbool.h>
-
 #define LS_OPTION_NUMBER_SIZE 32
 
 /* False: the option is text, or the value is invalid. */

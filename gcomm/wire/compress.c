@@ -7,7 +7,7 @@
 #define LEVEL 1
 #define WINDOW_LOG 18
 
-_Static_assert(ZSTD_COMPRESSBOUND(LS_COMPRESS_BLOCK) <= LS_COMPRESS_BOUND, "a block fits");
+static_assert(ZSTD_COMPRESSBOUND(LS_COMPRESS_BLOCK) <= LS_COMPRESS_BOUND, "a block fits");
 
 struct ls_compressor {
     ZSTD_CCtx *zstd;
@@ -99,7 +99,7 @@ enum ls_rc ls_compress(struct ls_compressor *z, const struct ls_piece *pieces, s
         skip = 0;
     }
     if (rc == LS_OK && *taken > 0) {
-        rc = feed(z, &to, (ZSTD_inBuffer){0}, ZSTD_e_flush, err);
+        rc = feed(z, &to, (ZSTD_inBuffer){}, ZSTD_e_flush, err);
     }
     *size = to.pos;
     return rc;

@@ -7,7 +7,6 @@
 #include "gcomm/core/entry.h"
 #include "gcomm/wire/frame.h"
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

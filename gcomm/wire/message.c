@@ -382,7 +382,7 @@ static void get_join(struct ls_reader *r, struct ls_msg *m)
     if ((m->flags & LS_JOIN_COMMIT) != 0) {
         m->u.join.last_commit = get_pos(r);
     }
-    m->u.join.lineage.ahead = (struct ls_ahead){0};
+    m->u.join.lineage.ahead = (struct ls_ahead){};
     if ((m->flags & LS_JOIN_AHEAD) != 0) {
         get_ahead(r, &m->u.join.lineage.ahead);
     }

@@ -34,7 +34,7 @@ static struct ls_report_transfer get_transfer(struct ls_reader *r)
     t.elapsed_s = ls_get_u32(r);
     ls_get_str(r, t.peer, sizeof(t.peer));
     bool valid = !r->failed && t.phase != 0 && (t.done | t.total | t.rate) < (UINT64_C(1) << 56);
-    return valid ? t : (struct ls_report_transfer){0};
+    return valid ? t : (struct ls_report_transfer){};
 }
 
 static void put_statement(struct ls_writer *w, const struct ls_restart_statement *s)
@@ -56,7 +56,7 @@ static void put_statement(struct ls_writer *w, const struct ls_restart_statement
 
 static struct ls_restart_statement get_statement(struct ls_reader *r)
 {
-    struct ls_restart_statement s = {0};
+    struct ls_restart_statement s = {};
 
     ls_get_bytes(r, s.id.b, sizeof(s.id.b));
     s.epoch = ls_get_u64(r);
@@ -72,7 +72,7 @@ static struct ls_restart_statement get_statement(struct ls_reader *r)
     }
     ls_get_bytes(r, s.choice.b, sizeof(s.choice.b));
     bool valid = !r->failed && s.count <= LS_RESTART_MEMBERS_MAX && !ls_uuid_is_zero(&s.id);
-    return valid ? s : (struct ls_restart_statement){0};
+    return valid ? s : (struct ls_restart_statement){};
 }
 
 static void put_disks(struct ls_writer *w, const struct ls_report_disks *disks)
@@ -102,7 +102,7 @@ static struct ls_report_disks get_disks(struct ls_reader *r)
         ls_get_str(r, d->path, sizeof(d->path));
         valid = (d->free_bytes | d->size_bytes) <= INT64_MAX;
     }
-    return valid && !r->failed ? disks : (struct ls_report_disks){0};
+    return valid && !r->failed ? disks : (struct ls_report_disks){};
 }
 
 /* Returns its size; 0: it is absent or too long. */
@@ -153,7 +153,7 @@ bool ls_report_decode(const uint8_t *body, size_t size, struct ls_report *out)
 {
     struct ls_reader r = ls_reader_init(body, size);
 
-    *out = (struct ls_report){0};
+    *out = (struct ls_report){};
     out->applied = ls_get_i64(&r);
     out->sync_us = ls_get_u32(&r);
     out->sql_port = ls_get_u16(&r);

@@ -222,7 +222,7 @@ static void merge_file(struct ls_arbitrator_command *c, struct ls_arbitrator_com
 /* Reads text, or without one the file c->cfg. */
 static enum ls_rc read_config(struct ls_arbitrator_command *c, char *text, struct ls_error *err)
 {
-    struct ls_arbitrator_command file = {0};
+    struct ls_arbitrator_command file = {};
     const struct ls_service_config config = {
         .options = options, .not_in_file = "cvh", .take = take_setting, .ctx = &file};
     enum ls_rc rc = text != NULL ? ls_service_config_text(text, &config, err)

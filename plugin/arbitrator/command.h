@@ -4,8 +4,6 @@
 
 #include "wsrep/base/error.h"
 
-#include <stdbool.h>
-
 struct ls_arbitrator_command {
     char *address; /* gcomm://host:port,... */
     char *group;

@@ -46,7 +46,7 @@ static atomic_uint reloads;
 static void on_signal(void *ctx, enum ls_service_signal signal)
 {
     struct ls_engine *e = atomic_load(&running);
-    struct ls_error err = {0};
+    struct ls_error err = {};
     const struct arbitrator *a = ctx;
 
     if (signal == LS_SERVICE_END) {
@@ -337,7 +337,7 @@ static void clean_up(struct arbitrator *a)
 int main(int argc, char **argv)
 {
     static struct arbitrator a;
-    struct ls_error err = {0};
+    struct ls_error err = {};
     enum ls_rc rc;
     int status = 1;
 

@@ -8,7 +8,6 @@
 #ifndef LS_BINLOG_CTAS_H
 #define LS_BINLOG_CTAS_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 /* Returns a copy of these binary log events, for ls_spill_free(), in which CREATE TABLE replaces an

@@ -53,7 +53,7 @@ void *ls_delete_first(struct ls_piece events,
                       bool (*is_wanted)(void *ctx, const struct ls_row_event *e), void *ctx,
                       size_t *copy_size)
 {
-    struct copy c = {0};
+    struct copy c = {};
 
     c.bytes = ls_delete_first_alone(events, is_wanted, ctx, &c.size);
     if (c.bytes != NULL) {

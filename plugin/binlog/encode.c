@@ -93,7 +93,7 @@ static bool encode_temporal(const struct ls_column *c, const char *text, uint8_t
     size_t bytes = (c->scale + 1U) / 2, whole = c->size - bytes;
     bool negative = c->type == LS_TYPE_TIME && text[0] == '-';
     bool has_both = c->type == LS_TYPE_DATETIME || c->type == LS_TYPE_TIMESTAMP;
-    uint64_t f[6] = {0}, fraction, n;
+    uint64_t f[6] = {}, fraction, n;
 
     if (!read_fields(text + negative, f, has_both ? 6 : 3, bytes, &fraction)) {
         return false;

@@ -63,7 +63,7 @@ bool ls_events_query(const struct ls_binlog_event *e, struct ls_query *out)
 {
     struct ls_reader r = ls_reader_init(e->bytes + LS_EVENT_HEADER, e->size - LS_EVENT_HEADER);
 
-    *out = (struct ls_query){0};
+    *out = (struct ls_query){};
     if (e->type != LS_EVENT_QUERY && e->type != LS_EVENT_QUERY_COMPRESSED) {
         return false;
     }
@@ -105,7 +105,7 @@ void ls_events_session(const struct ls_binlog_event *e, struct ls_query_session 
     (void)ls_get_view(&r, LS_Q_STATUS_VARS_LEN_OFFSET);
     size_t size = ls_get_u16(&r);
     const uint8_t *variables = ls_get_view(&r, size);
-    *out = (struct ls_query_session){0};
+    *out = (struct ls_query_session){};
     for (r = ls_reader_init(variables, r.failed ? 0 : size); ls_reader_left(&r) > 0;) {
         uint8_t code = ls_get_u8(&r);
 

@@ -7,7 +7,6 @@
 #include "wsrep/base/cursor.h"
 #include "wsrep/base/hash.h"
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -227,7 +227,7 @@ static bool fits(const struct ls_merge *m, const struct statement *s)
 
 static void add_statement(struct ls_merge *m, struct statement *s)
 {
-    size_t places[LS_MERGE_TABLES] = {0};
+    size_t places[LS_MERGE_TABLES] = {};
     struct ls_binlog_event e;
 
     if (m->map_count == 0 || !fits(m, s)) {

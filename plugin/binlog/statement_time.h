@@ -11,8 +11,6 @@
 #include "plugin/binlog/events.h"
 #include "wsrep/base/hash.h"
 
-#include <stdbool.h>
-
 struct ls_statement_time {
     size_t at; /* an offset among the events of that statement, or that of its first one */
     uint32_t microseconds;

@@ -4,7 +4,6 @@
 #ifndef LS_BINLOG_UNLOGGED_H
 #define LS_BINLOG_UNLOGGED_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 /* Sets the flag, unless there is no event. */

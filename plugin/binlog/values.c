@@ -59,7 +59,7 @@ static void format_decimal(const struct ls_column *c, const struct ls_value *v, 
 {
     bool negative = (v->bytes[0] & 0x80) == 0;
     unsigned whole = c->digits - c->scale;
-    uint8_t plain[40] = {0};
+    uint8_t plain[40] = {};
     const uint8_t *bytes = plain;
     char digits[LS_VALUE_TEXT_SIZE - 8] = "0", *at = digits + 1;
 
@@ -115,7 +115,7 @@ static void format_timestamp(uint32_t s, bool is_zero, char *out)
         month = month % 12 + 1;
     }
     format_datetime(is_zero
-                        ? (unsigned[6]){0}
+                        ? (unsigned[6]){}
                         : (unsigned[]){year, month, day + 1, s / 3600 % 24, s / 60 % 60, s % 60},
                     out);
 }

@@ -74,7 +74,7 @@ size_t ls_event_make_query(const struct ls_query_plan *q, uint8_t *out, size_t m
     size_t defaults = q->defaults != NULL ? 2 + 4 * (size_t)q->default_count : 0;
 
     w = ls_writer_init(w.pos, most - LS_EVENT_HEADER);
-    ls_put_bytes(&w, (uint8_t[11]){0}, 11); /* no thread id, duration, database or error */
+    ls_put_bytes(&w, (uint8_t[11]){}, 11); /* no thread id, duration, database or error */
     ls_put_u16(&w, (uint16_t)(VARIABLES_FIXED + zone + defaults));
     ls_put_u8(&w, LS_QUERY_OPTIONS);
     ls_put_u32(&w, q->explicit_timestamps ? LS_OPTION_EXPLICIT_DEF_TIMESTAMP : 0);
@@ -105,7 +105,7 @@ size_t ls_event_make_timed_query(uint32_t time_s, uint32_t microseconds, uint32_
 {
     struct ls_writer w = begin(time_s, LS_EVENT_QUERY, server_id, out);
 
-    ls_put_bytes(&w, (uint8_t[11]){0}, 11); /* no thread id, duration, database or error */
+    ls_put_bytes(&w, (uint8_t[11]){}, 11); /* no thread id, duration, database or error */
     ls_put_u16(&w, 4);
     ls_put_u32(&w, LS_QUERY_MICROSECONDS | microseconds << 8); /* its code, and three bytes */
     ls_put_u8(&w, 0);                                          /* ends the name of the database */

@@ -7,14 +7,7 @@ pkg_check_modules(EXPAT REQUIRED IMPORTED_TARGET expat)
 file(GLOB_RECURSE sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/*.c)
 list(REMOVE_ITEM sources ${CMAKE_CURRENT_SOURCE_DIR}/main.c)
 
-# `lockstepctl haproxy` fills in the example.
-set(example ${CMAKE_SOURCE_DIR}/scripts/examples/haproxy-writer-follows.cfg)
-set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${example})
-file(READ ${example} hex HEX)
-string(REGEX REPLACE "(..)" "0x\\1," bytes "${hex}")
-file(GENERATE OUTPUT haproxy_example.c CONTENT "const char ls_haproxy_example[] = {${bytes}0};\n")
-
-add_library(ls_ctl STATIC ${sources} ${CMAKE_CURRENT_BINARY_DIR}/haproxy_example.c)
+add_library(ls_ctl STATIC ${sources})
 target_link_libraries(ls_ctl PUBLIC ls_sql ls_binlog ls_health_probe ls_health_token ls_index ls_problems ls_records ls_settings ls_state ls_transport ls_log ls_options ls_service ls_os ls_base
                       PkgConfig::JANSSON PkgConfig::MARIADB_CLIENT PkgConfig::CURL PkgConfig::EXPAT m)
 

@@ -225,7 +225,7 @@ static error_t parse(int key, char *arg, struct argp_state *state)
 {
     struct pass *pass = state->input;
     const struct argp_option *o = option_of(key);
-    struct ls_error err = {0};
+    struct ls_error err = {};
 
     warn_if_repeated(pass, o);
     switch (key) {

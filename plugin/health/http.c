@@ -147,7 +147,7 @@ static enum MHD_Result reply(struct MHD_Connection *connection, unsigned status,
     if (r == NULL) {
         free(body);
     }
-    return queue(connection, status, type, r, (struct header){0});
+    return queue(connection, status, type, r, (struct header){});
 }
 
 static struct MHD_Response *constant(const void *bytes, size_t size)

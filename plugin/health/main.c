@@ -47,7 +47,7 @@ static enum ls_rc leave_user(const struct ls_health_command *c, struct ls_error 
 {
     const char *name = getenv("LOCKSTEP_HEALTH_RUN_AS");
     const char *needed[] = {c->host != NULL ? "/" : c->socket, c->health.disabled_file, NULL};
-    struct ls_error why = {0};
+    struct ls_error why = {};
     enum ls_rc rc = LS_OK;
 
     if (name != NULL && name[0] != '\0') {
@@ -96,7 +96,7 @@ static enum ls_rc run(struct ls_health_command *c, struct ls_error *err)
 int main(int argc, char **argv)
 {
     struct ls_health_command c;
-    struct ls_error err = {0};
+    struct ls_error err = {};
     enum ls_rc rc;
 
     ls_cond_init(&changed);

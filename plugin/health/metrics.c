@@ -583,7 +583,7 @@ static void put_problems(FILE *f, const struct ls_health_sample *s, bool disable
 {
     json_t *report = json_object();
 
-    ls_health_add_problems(report, s, &(struct ls_health_policy){0}, disabled);
+    ls_health_add_problems(report, s, &(struct ls_health_policy){}, disabled);
     json_t *problems = json_object_get(report, "problems");
     flag(f, "lockstep_healthy", json_is_true(json_object_get(report, "healthy")),
          "1 if this node knows of no error and no warning.");

@@ -4,8 +4,6 @@
 
 #include "wsrep/base/error.h"
 
-#include <stdbool.h>
-
 #define LS_HEALTH_PASSWORD_SIZE 1024
 
 /* Blanks and quotes around a password are usually an accident, but may be part of it. Only the

@@ -3,7 +3,6 @@
 #ifndef LS_HEALTH_RECORDER_H
 #define LS_HEALTH_RECORDER_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 struct ls_health;

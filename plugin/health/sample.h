@@ -4,7 +4,6 @@
 #define LS_HEALTH_SAMPLE_H
 
 #include <jansson.h>
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

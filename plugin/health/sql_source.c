@@ -200,7 +200,7 @@ static bool connect_server(struct ls_sql_source *s, char *why, size_t why_size)
 {
     const char *path = s->command->password_file;
     struct ls_health_password password = {.exact = ""};
-    struct ls_error err = {0};
+    struct ls_error err = {};
     unsigned error;
 
     if (path != NULL && ls_health_password_needs_restart(path)) {

@@ -4,8 +4,6 @@
 
 #include "wsrep/base/error.h"
 
-#include <stdbool.h>
-
 /* Where a confined server may read. */
 #define LS_HEALTH_TOKEN_FILE "/etc/mysql/lockstep-health.token"
 #define LS_HEALTH_TOKEN_MIN 16

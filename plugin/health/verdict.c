@@ -193,8 +193,8 @@ static bool serves(const struct ls_facts *f, const struct ls_problems *p, uint64
 void ls_health_judge(const struct ls_health_sample *s, const struct ls_health_policy *policy,
                      bool disabled, struct ls_health_verdict *out)
 {
-    static const struct ls_health_policy strict = {0};
-    struct ls_problems p = {0};
+    static const struct ls_health_policy strict = {};
+    struct ls_problems p = {};
 
     memset(out, 0, offsetof(struct ls_health_verdict, reasons));
     find_problems(&p, s, policy, disabled);
@@ -239,7 +239,7 @@ void ls_health_add_problems(json_t *o, const struct ls_health_sample *s,
     struct ls_facts f = ls_health_facts(s);
     json_t *rows = ls_health_sample_rows(s, "lockstep_member_row");
     json_t *missing = ls_missing_nodes(&f, rows), *jobs = ls_jobs_of(&f, 1);
-    struct ls_problems p = {0};
+    struct ls_problems p = {};
 
     ls_problems_of_statements(&p, &f);
     ls_peers_apply(&p, &f, rows, ls_problems_of_statements);

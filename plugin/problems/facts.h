@@ -6,7 +6,6 @@
 #include "sst/state/fence.h"
 
 #include <jansson.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 /* Galera stores no fence, so `migrate fence` leaves this text and its account in a variable that no

@@ -6,7 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-_Static_assert(LS_PROBLEM_CODES <= 128, "ls_problems.found");
+static_assert(LS_PROBLEM_CODES <= 128, "ls_problems.found");
 
 static const char *const level_names[] = {"error", "warning", "note"};
 

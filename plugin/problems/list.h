@@ -10,7 +10,6 @@
 #define LS_PROBLEMS_LIST_H
 
 #include <jansson.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 /* An error: a node cannot serve, or data is at risk. A warning: the cluster is degraded. A note:

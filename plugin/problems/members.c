@@ -108,9 +108,9 @@ static bool votes(const json_t *row)
 
 static struct voters count_voters(const json_t *rows)
 {
-    size_t of_weight[UINT8_MAX + 1] = {0};
+    size_t of_weight[UINT8_MAX + 1] = {};
     long long total = 0, left = 0;
-    struct voters v = {0};
+    struct voters v = {};
     const json_t *row;
     size_t i;
 

@@ -160,7 +160,7 @@ struct tally {
 
 static struct tally take_entries(struct matching *m, const json_t *rows)
 {
-    struct tally t = {0};
+    struct tally t = {};
     struct ls_address a;
 
     for (size_t i = 0; i < json_array_size(rows); i++) {

@@ -27,7 +27,7 @@ static const char *get(const void *ctx, const char *name)
 static struct ls_problems problems_in(struct reading r, const char *node)
 {
     const struct ls_facts f = {.get = get, .ctx = &r, .node = node};
-    struct ls_problems p = {0};
+    struct ls_problems p = {};
 
     ls_problems_of_statements(&p, &f);
     ls_problems_of_node(&p, &f);

@@ -3,7 +3,7 @@
 
 #define BIT LS_SERVING_BIT
 
-_Static_assert(LS_PROBLEM_COMMITS_STALLED < 64, "the last of these codes must have a bit");
+static_assert(LS_PROBLEM_COMMITS_STALLED < 64, "the last of these codes must have a bit");
 
 /* The first row that fits applies. Its text appears in wsrep_local_state_comment. */
 static const struct {

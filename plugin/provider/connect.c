@@ -418,7 +418,7 @@ wsrep_status_t ls_connect_open(wsrep_t *self, const char *cluster_name, const ch
                                const char *state_donor, wsrep_bool_t bootstrap)
 {
     struct ls_provider *p = ls_node_of(self);
-    struct ls_error err = {0};
+    struct ls_error err = {};
     bool lists_none = false;
 
     if (!prepare_connect(p, state_donor)) {

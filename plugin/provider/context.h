@@ -5,7 +5,6 @@
 #include "plugin/provider/engine_events.h"
 #include "plugin/provider/node/fitness_rule.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 
 struct ls_root_context {

@@ -4,7 +4,6 @@
 
 #include "wsrep/base/error.h"
 
-#include <stdbool.h>
 #include <stddef.h>
 
 /* For the start after a crash: waits until the storage engine has space to start. It would

@@ -5,7 +5,6 @@
 
 #include "wsrep/base/uuid.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 
 struct ls_provider;

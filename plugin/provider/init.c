@@ -253,7 +253,7 @@ static void find_server(struct ls_provider *p, const struct ls_provider_settings
 
 static wsrep_status_t init_restore(wsrep_t *self)
 {
-    struct ls_error err = {0};
+    struct ls_error err = {};
 
     if (ls_restore_open(self, &err) != LS_OK) {
         ls_error_log("The provider cannot start: %s", err.text);
@@ -267,7 +267,7 @@ wsrep_status_t ls_init_provider(wsrep_t *self, const struct wsrep_init_args *arg
     struct ls_provider *p = ls_node_of(self);
     struct ls_provider_settings settings;
     struct ls_gtid position = {.seqno = LS_SEQNO_UNDEFINED};
-    struct ls_error err = {0};
+    struct ls_error err = {};
 
     copy_server(&p->server, args);
     atomic_store(&server_logger, args->logger_cb);

@@ -34,7 +34,7 @@ static wsrep_cap_t capabilities(wsrep_t *self)
 
 static wsrep_status_t options_set(wsrep_t *self, const char *conf)
 {
-    struct ls_error err = {0};
+    struct ls_error err = {};
 
     if (ls_provider_options_set(ls_node_of(self)->options, conf, &err) != LS_OK) {
         ls_error_log("%s", err.text); /* the server logs only "returned 7" */

@@ -158,7 +158,7 @@ static void ignore_reported(struct ls_provider *p, const char *dir)
 {
     struct ls_gtid *given = &p->server.start_position;
     struct ls_gtid reported;
-    struct ls_error err = {0};
+    struct ls_error err = {};
     enum ls_rc rc = ls_recovery_mark_read(dir, LS_MARK_REPORTED, &reported, &err);
     bool unreadable = rc != LS_OK && rc != LS_E_NOTFOUND;
 

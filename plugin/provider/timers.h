@@ -2,8 +2,6 @@
 #ifndef LS_PROVIDER_TIMERS_H
 #define LS_PROVIDER_TIMERS_H
 
-#include <stdbool.h>
-
 void ls_timers_once_a_second(void *ctx);
 /* While the replication engine reads its log at start. */
 void ls_timers_reading(void *ctx);

@@ -31,7 +31,7 @@ bool ls_barrier_read(const char *text, size_t len, struct ls_barrier *out)
 {
     struct cursor c = {text, text + len};
 
-    *out = (struct ls_barrier){0};
+    *out = (struct ls_barrier){};
     if (take(&c, "DROP TABLE IF EXISTS `lockstepctl`.`" LS_BARRIER_REPAIR_TABLE)) {
         out->kind = LS_BARRIER_REPAIR;
     } else if (take(&c, LS_BARRIER_ROWS_BEGIN)) {

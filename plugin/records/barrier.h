@@ -10,7 +10,6 @@
 #ifndef LS_RECORDS_BARRIER_H
 #define LS_RECORDS_BARRIER_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #define LS_BARRIER_ID_DIGITS 16 /* hexadecimal, in lower case, as the comment is */

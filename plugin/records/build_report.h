@@ -7,7 +7,6 @@
 #ifndef LS_RECORDS_BUILD_REPORT_H
 #define LS_RECORDS_BUILD_REPORT_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -5,7 +5,6 @@
 #ifndef LS_RECORDS_BUILD_RULE_H
 #define LS_RECORDS_BUILD_RULE_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* What only the statement's own node decides by. */

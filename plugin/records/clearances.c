@@ -31,8 +31,8 @@ enum ls_clearance_state ls_clearance_next(enum ls_clearance_state from, enum ls_
     static const enum ls_clearance_state next[LS_CLEARANCE_ABANDONED + 1][LS_WORD_NONE + 1] = {
         [LS_CLEARANCE_OPEN] = {LS_CLEARANCE_EXECUTE, LS_CLEARANCE_SKIP, LS_CLEARANCE_CONFIRMED,
                                LS_CLEARANCE_SKIP, LS_CLEARANCE_DROP},
-        [LS_CLEARANCE_CONFIRMED] = {LS_CLEARANCE_EXECUTE,
-                                    LS_CLEARANCE_SKIP, [LS_WORD_DROP] = LS_CLEARANCE_DROP},
+        [LS_CLEARANCE_CONFIRMED] = {LS_CLEARANCE_EXECUTE, LS_CLEARANCE_SKIP,
+                                    [LS_WORD_DROP] = LS_CLEARANCE_DROP},
         [LS_CLEARANCE_EXECUTE] = {[LS_WORD_LONG] = LS_CLEARANCE_LONG,
                                   LS_CLEARANCE_FINISHED,
                                   LS_CLEARANCE_FINISHED},

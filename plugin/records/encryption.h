@@ -3,8 +3,6 @@
 #ifndef LS_RECORDS_ENCRYPTION_H
 #define LS_RECORDS_ENCRYPTION_H
 
-#include <stdbool.h>
-
 /* The first cluster format in which a node that has been a member must have that key too. */
 #define LS_FORMAT_LOG_KEY 10
 

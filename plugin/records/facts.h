@@ -2,8 +2,6 @@
 #ifndef LS_RECORDS_FACTS_H
 #define LS_RECORDS_FACTS_H
 
-#include <stdbool.h>
-
 /* An ALTER TABLE that ends with this and the name of an algorithm has that clause on its origin
  * only (rule 29, held statements). Which algorithms a table allows depends on its history on each
  * node. */

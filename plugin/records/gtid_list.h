@@ -3,7 +3,6 @@
 #ifndef LS_RECORDS_GTID_LIST_H
 #define LS_RECORDS_GTID_LIST_H
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <stdlib.h>
 #include <string.h>

@@ -3,7 +3,6 @@
 #ifndef LS_RECORDS_GUARD_EVENTS_H
 #define LS_RECORDS_GUARD_EVENTS_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #define LOCKSTEP_GUARD_SYMBOL "lockstep_guard_v1"

@@ -10,7 +10,6 @@
 #include "plugin/records/survey.h"
 #include "wsrep/api/wsrep_api.h"
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -2,8 +2,6 @@
 #ifndef LS_RECORDS_OBJECT_H
 #define LS_RECORDS_OBJECT_H
 
-#include <stdbool.h>
-
 /* The numbers are those of a digest report. */
 enum ls_object_kind {
     LS_OBJECT_TABLE,    /* or a view or a sequence, which share the names of tables */

@@ -332,7 +332,7 @@ struct ls_ddl_actions ls_ddl_step(struct ls_ddl *d, const struct ls_ddl_event *e
 void ls_ddls_clear(struct ls_ddls *all)
 {
     free(all->at);
-    *all = (struct ls_ddls){0};
+    *all = (struct ls_ddls){};
 }
 
 /* The first record at or above the seqno. */

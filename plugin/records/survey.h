@@ -7,7 +7,6 @@
 #ifndef LS_RECORDS_SURVEY_H
 #define LS_RECORDS_SURVEY_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -70,7 +70,7 @@ struct ls_vote_failure ls_vote_failure_of(uint64_t value)
     return is_named(value) ? (struct ls_vote_failure){(unsigned)(value & ERROR_MASK),
                                                       (value & NAMED_LOCAL) != 0,
                                                       (value & NAMED_TRACELESS) != 0}
-                           : (struct ls_vote_failure){0};
+                           : (struct ls_vote_failure){};
 }
 
 bool ls_vote_is_void(uint64_t result)

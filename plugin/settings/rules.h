@@ -8,8 +8,6 @@
 
 #include "wsrep/base/error.h"
 
-#include <stdbool.h>
-
 enum ls_shared_kind {
     LS_SHARED_UNLISTED,
     LS_SHARED_LIVE,       /* a running node takes it */

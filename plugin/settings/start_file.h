@@ -9,8 +9,6 @@
 
 #include "wsrep/base/error.h"
 
-#include <stdbool.h>
-
 /* A server that lacks the variable ignores an option with this prefix. */
 #define LS_SHARED_ARGUMENT "--loose-%s=%s"
 

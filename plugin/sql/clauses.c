@@ -35,7 +35,7 @@ static struct column read_column(struct ls_lexer *s)
     static const char before_name[] = "AFTER|REFERENCES";
     static const char after_default[] = "CHECK|CONSTRAINT|ON|PARTITION";
     const size_t depth = s->depth;
-    struct column c = {0};
+    struct column c = {};
     bool in_default = false;
 
     while (ls_lexer_next(s) && !(s->depth == depth && ls_lexer_is(s, ",|)"))) {

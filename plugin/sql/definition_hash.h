@@ -2,7 +2,6 @@
 #ifndef LS_SQL_DEFINITION_HASH_H
 #define LS_SQL_DEFINITION_HASH_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -152,7 +152,7 @@ struct ls_engines_conversion ls_engines_convert(const struct ls_sql_text *text,
                                                 const char *default_engine)
 {
     const struct ls_statement st = ls_statement_parse(text);
-    struct ls_engines_conversion out = {0};
+    struct ls_engines_conversion out = {};
     struct scan c = {.s = st.body,
                      .edit = {.upto = text->at},
                      .default_engine =

@@ -103,7 +103,7 @@ static void drop_index(struct rewriting *r, const struct ls_lexer *name)
 /* Moves past CONSTRAINT and its name. Returns that name, whose size is 0 if there is none. */
 static struct ls_lexer take_constraint(struct ls_lexer *s)
 {
-    struct ls_lexer name = {0};
+    struct ls_lexer name = {};
 
     if (ls_lexer_skip(s, "CONSTRAINT") && !ls_lexer_is(s, "FOREIGN|PRIMARY|UNIQUE|REFERENCES")) {
         name = *s;
@@ -273,7 +273,7 @@ static void visit(struct rewriting *r, struct list *l, const struct item *item, 
 static void visit_definitions(struct rewriting *r, struct ls_lexer s)
 {
     const size_t depth = s.depth;
-    struct list l = {0};
+    struct list l = {};
 
     do {
         ls_lexer_next(&s);

@@ -44,5 +44,5 @@ struct ls_lexer ls_init_script_find_write(const struct ls_sql_text *text, bool a
         }
         has_database |= ls_lexer_is(&statement, "USE");
     }
-    return (struct ls_lexer){0};
+    return (struct ls_lexer){};
 }

@@ -3,8 +3,6 @@
 #ifndef LS_SQL_LOCAL_WRITES_H
 #define LS_SQL_LOCAL_WRITES_H
 
-#include <stdbool.h>
-
 #define LS_LOCAL_WRITE_TEXT_SIZE 512 /* the server cuts an error there */
 
 /* Whether a write to a table of this storage engine may give the nodes different rows. Only engines

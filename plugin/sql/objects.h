@@ -5,7 +5,6 @@
 
 #include "plugin/records/object.h"
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

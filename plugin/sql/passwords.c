@@ -234,7 +234,7 @@ static void take_assignments(struct scan *s)
         ls_lexer_next(&s->at);
         s->accounts++;
         if (ls_lexer_skip(&s->at, "PASSWORD")) {
-            s->account = ls_lexer_skip(&s->at, "FOR") ? s->at : (struct ls_lexer){0};
+            s->account = ls_lexer_skip(&s->at, "FOR") ? s->at : (struct ls_lexer){};
             (void)ls_lexer_seek_outer(&s->at, "=");
             ls_lexer_next(&s->at);
             (void)take_misplaced(s, LS_PASSWORD_SET_MISPLACED);

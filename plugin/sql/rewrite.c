@@ -258,7 +258,7 @@ char *ls_sql_rewrite_view(const struct ls_sql_text *text, const struct ls_sql_te
                           size_t *len)
 {
     const struct ls_statement st = ls_statement_parse(text);
-    struct ls_edit c = {0};
+    struct ls_edit c = {};
 
     if (st.target == LS_ON_VIEW && st.verb == LS_VERB_CREATE) {
         return restore_condition(text, sent, "IF NOT EXISTS ", len);

@@ -3,7 +3,6 @@
 #ifndef LS_SQL_SEARCH_H
 #define LS_SQL_SEARCH_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 struct ls_logged_sql {

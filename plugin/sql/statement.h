@@ -5,7 +5,6 @@
 #include "plugin/records/facts.h"
 #include "plugin/sql/head.h"
 
-#include <stdbool.h>
 #include <stddef.h>
 
 /* What a session that holds LOCK TABLES must have locked WRITE to execute a statement. "By name"

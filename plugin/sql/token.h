@@ -4,7 +4,6 @@
 #ifndef LS_SQL_TOKEN_H
 #define LS_SQL_TOKEN_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 enum ls_sql_kind {

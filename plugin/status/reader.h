@@ -2,7 +2,6 @@
 #ifndef LS_STATUS_READER_H
 #define LS_STATUS_READER_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 /* The connection whose thread this is; NULL: there is none. The server passes another one when the

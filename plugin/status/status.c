@@ -20,6 +20,8 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#undef bool /* my_global.h redefines it in C, to cause an error */
+
 /* The server exports these functions of its plugin interface. The headers would call them through
  * tables that only libmysqlservices.a declares, and not every distribution ships that. */
 #undef thd_calloc

@@ -34,7 +34,7 @@ need() {
     [ -z "$missing" ] || die "missing:$missing (scripts/install-deps installs them)"
 }
 
-# clang_tool NAME: the one of version 14, which formats and judges as the code was written, or else the one that is there.
+# clang_tool NAME: the one of release 22, because each release formats and judges differently.
 clang_tool() { command -v "$1-22" || die "$1-22 is missing (scripts/install-deps installs it)"; }
 
 # tracked PATTERN...: files of the checkout, whoever owns it.

@@ -100,7 +100,7 @@ static bool is_better(const struct rank *a, const struct rank *b)
 /* Returns -1 if no member is ready, or if *awaited is worth waiting for. */
 static int choose_any(const struct choice_input *in, const struct ls_member **awaited)
 {
-    struct rank best = {0};
+    struct rank best = {};
     int found = -1;
 
     for (uint32_t i = 0; i < in->config->count; i++) {

@@ -10,7 +10,6 @@
 #include "wsrep/base/error.h"
 #include "wsrep/base/uuid.h"
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #define LS_DONOR_LIST_SIZE 1024             /* wsrep_sst_donor and NUL */

@@ -11,8 +11,6 @@
 #include "wsrep/base/error.h"
 #include "wsrep/base/uuid.h"
 
-#include <stdbool.h>
-
 #define LS_FENCE_OPTION "cluster.fence"
 #define LS_FENCE_OFF "off"
 #define LS_FENCE_FILE "lockstep-fence.dat"

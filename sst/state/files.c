@@ -10,9 +10,7 @@
 #include <string.h>
 
 #define ROW(name, describes, at_sst, at_restore, at_switch)                                        \
-    {                                                                                              \
-        name, LS_ABOUT_##describes, LS_FATE_##at_sst, LS_FATE_##at_restore, LS_FATE_##at_switch    \
-    }
+    {name, LS_ABOUT_##describes, LS_FATE_##at_sst, LS_FATE_##at_restore, LS_FATE_##at_switch}
 
 /* The write-set log, and the node's identity (in `gcache.dir`) */
 static const struct ls_state_file log_file = ROW("lockstep-*.sst", NODE, STAYS, REMOVED, REMOVED);

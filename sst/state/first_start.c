@@ -110,7 +110,7 @@ enum ls_rc ls_first_start_inspect(const char *dir, const char *data_dir,
 {
     struct ls_file_list entries;
 
-    *out = (struct ls_forming_disk){0};
+    *out = (struct ls_forming_disk){};
     enum ls_rc rc = ls_file_list_dir(data_dir, "", "", &entries, err);
     if (rc != LS_OK) {
         return rc;

@@ -403,7 +403,7 @@ static enum ls_rc interpret(struct ls_saved_state *s, struct ls_saved_state_foun
                             struct ls_error *err)
 {
     struct reader r = {.out = &found->state};
-    struct ls_error why = {0};
+    struct ls_error why = {};
     enum ls_rc rc = parse(&r, s->found_text, s->found_size, &why);
 
     if (rc == LS_OK) {
@@ -608,7 +608,7 @@ static enum ls_rc mark(struct ls_saved_state *s, const struct ls_gtid *ddl,
 enum ls_rc ls_saved_state_mark_ddl(struct ls_saved_state *s, const struct ls_gtid *ddl,
                                    struct ls_error *err)
 {
-    return mark(s, ddl, (struct ls_ddl_files){0}, err);
+    return mark(s, ddl, (struct ls_ddl_files){}, err);
 }
 
 enum ls_rc ls_saved_state_mark_ddl_files(struct ls_saved_state *s, const struct ls_gtid *ddl,
@@ -632,7 +632,7 @@ enum ls_rc ls_saved_state_mark_safe(struct ls_saved_state *s, struct ls_error *e
     s->unsafe--;
     if (s->unsafe == 0) {
         s->ddl = no_position;
-        s->ddl_files = (struct ls_ddl_files){0};
+        s->ddl_files = (struct ls_ddl_files){};
     }
     rc = write_current(s, for_ddl, err);
     ls_mutex_unlock(&s->lock);

@@ -23,7 +23,6 @@
 #include "wsrep/base/error.h"
 #include "wsrep/base/uuid.h"
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

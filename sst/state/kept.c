@@ -26,7 +26,7 @@
 #define STAMP_BYTES_MAX 65536
 #define DEPTH_MAX 8
 
-#define PATH(dir, name) join(dir, name, (char[PATH_MAX]){0})
+#define PATH(dir, name) join(dir, name, (char[PATH_MAX]){})
 
 /* A path that is too long becomes the empty one, for which every call fails. */
 static const char *join(const char *dir, const char *name, char out[PATH_MAX])
@@ -153,7 +153,7 @@ static void hash_files(const char *data_dir, char out[HASH_CHARS + 1])
 static enum ls_rc link_tree(const char *from, const char *to, unsigned depth, struct ls_error *err)
 {
     enum ls_tree_kind kind = ls_tree_kind(from);
-    struct ls_file_list list = {0};
+    struct ls_file_list list = {};
 
     if (kind == LS_TREE_SPECIAL) {
         return LS_OK; /* the server's socket */
@@ -186,7 +186,7 @@ static enum ls_rc clear_data(const char *data_dir, const char *to, struct ls_err
     enum ls_rc rc = LS_OK;
 
     for (int schemas = 0; rc == LS_OK && schemas <= 1; schemas++) {
-        struct ls_file_list list = {0};
+        struct ls_file_list list = {};
         rc = list_data(data_dir, schemas, &list, err);
         for (size_t i = 0; rc == LS_OK && i < list.count; i++) {
             const char *from = PATH(data_dir, list.names[i]);
@@ -216,7 +216,7 @@ static enum ls_rc take_lock(const char *data_dir, int *fd, struct ls_error *err)
 
 void ls_kept_drop(const char *data_dir, int lock_fd)
 {
-    struct ls_error err = {0};
+    struct ls_error err = {};
 
     ls_file_close(lock_fd);
     if (ls_tree_remove(PATH(data_dir, SEALED), &err) != LS_OK ||
@@ -295,7 +295,7 @@ static bool has_name(const struct ls_file_list *list, const char *name)
 
 static enum ls_rc read_stage(const char *data_dir, enum ls_kept_stage *out, struct ls_error *err)
 {
-    struct ls_file_list list = {0};
+    struct ls_file_list list = {};
     enum ls_rc rc = ls_file_list_dir(PATH(data_dir, LS_KEPT_DIR), "", "", &list, err);
 
     *out = rc != LS_OK                 ? LS_KEPT_ABSENT
@@ -309,7 +309,7 @@ static enum ls_rc read_stage(const char *data_dir, enum ls_kept_stage *out, stru
 static enum ls_rc read_grastate(const char *dir, struct ls_kept_evidence *e, struct ls_error *err)
 {
     struct ls_grastate s;
-    struct ls_error why = {0};
+    struct ls_error why = {};
     char *text = NULL;
     size_t size;
     enum ls_rc rc =
@@ -329,7 +329,7 @@ static enum ls_rc read_sealed(const struct ls_kept_dirs *dirs, struct found *f,
                               struct ls_error *err)
 {
     struct ls_kept_evidence *e = &f->evidence;
-    struct ls_file_list all = {0}, schemas = {0};
+    struct ls_file_list all = {}, schemas = {};
     char hash[HASH_CHARS + 1];
     enum ls_rc rc = ls_file_read_small(PATH(dirs->data, SEALED), STAMP_BYTES_MAX, &f->stamp,
                                        &f->stamp_size, err);
@@ -365,7 +365,7 @@ static enum ls_rc collect(const struct ls_kept_dirs *dirs, int *lock_fd, struct 
 
 bool ls_kept_is_pending(const struct ls_kept_dirs *dirs)
 {
-    struct found f = {0};
+    struct found f = {};
 
     (void)collect(dirs, NULL, &f, NULL);
     free(f.stamp);
@@ -422,7 +422,7 @@ static enum ls_rc make_way(const char *data_dir, bool has_schemas, struct ls_err
 static enum ls_rc link_back(const char *data_dir, struct ls_error *err)
 {
     const char *files = PATH(data_dir, FILES);
-    struct ls_file_list list = {0};
+    struct ls_file_list list = {};
     enum ls_rc rc = ls_file_list_dir(files, "", "", &list, err);
 
     for (size_t i = 0; rc == LS_OK && i < list.count; i++) {
@@ -439,7 +439,7 @@ static enum ls_rc link_back(const char *data_dir, struct ls_error *err)
  * start may try again. Once grastate.dat has a position, the files must stay. */
 static void seal_again(const struct ls_kept_dirs *dirs)
 {
-    struct ls_kept_evidence e = {0};
+    struct ls_kept_evidence e = {};
 
     if (read_grastate(dirs->state, &e, NULL) == LS_OK && e.no_position) {
         (void)ls_kept_seal(dirs->data, NULL);

@@ -18,8 +18,6 @@
 #include "sst/state/kept_decide.h"
 #include "wsrep/base/error.h"
 
-#include <stdbool.h>
-
 #define LS_KEPT_DIR ".lockstep-kept.sst"
 /* From 1 on. The server lists a directory as a database unless its name begins with #sql, and
  * mariadb-dump --all-databases fails on that. */

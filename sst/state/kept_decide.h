@@ -2,8 +2,6 @@
 #ifndef LS_STATE_KEPT_DECIDE_H
 #define LS_STATE_KEPT_DECIDE_H
 
-#include <stdbool.h>
-
 enum ls_kept_stage {
     LS_KEPT_ABSENT,
     LS_KEPT_SPARE,  /* the data directory has the whole database, or the SST has replaced it */

@@ -99,11 +99,11 @@ static void add_link(const char *dir, const char *schema, const char *name,
 
 void ls_outside_find(const char *dir, struct ls_outside_files *files)
 {
-    struct ls_file_list schemas = {0};
+    struct ls_file_list schemas = {};
 
     (void)ls_file_list_dir(dir, "", "", &schemas, NULL);
     for (size_t i = 0; i < schemas.count; i++) {
-        struct ls_file_list names = {0};
+        struct ls_file_list names = {};
         char path[PATH_MAX];
         /* The server writes a dot in a schema's name as @002e. */
         if (strchr(schemas.names[i], '.') == NULL &&
@@ -126,7 +126,7 @@ void ls_outside_free(struct ls_outside_files *files)
         free(files->at[i].target);
     }
     free(files->at);
-    *files = (struct ls_outside_files){0};
+    *files = (struct ls_outside_files){};
 }
 
 static bool is_of_kind(const struct ls_outside_file *f, enum ls_outside_kind kind)

@@ -10,7 +10,6 @@
 
 #include "wsrep/base/error.h"
 
-#include <stdbool.h>
 #include <stddef.h>
 
 enum ls_outside_engine { LS_OUTSIDE_INNODB, LS_OUTSIDE_ARIA, LS_OUTSIDE_OTHER };

@@ -53,8 +53,6 @@
 #include "wsrep/base/error.h"
 #include "wsrep/base/uuid.h"
 
-#include <stdbool.h>
-
 enum ls_recovery_mark {
     LS_MARK_NO_QUORUM,
     LS_MARK_REPLICATED, /* of release 0.3.0; only ever removed */

@@ -15,7 +15,7 @@
 static bool is_current(const char *dir, const char *name, long series)
 {
     char path[PATH_SIZE];
-    uint8_t head[FRM_VERSION_OFFSET + 4] = {0};
+    uint8_t head[FRM_VERSION_OFFSET + 4] = {};
     struct ls_reader r = ls_reader_init(head + FRM_VERSION_OFFSET, 4);
     size_t got = 0;
     int fd = -1;
@@ -31,7 +31,7 @@ static bool is_current(const char *dir, const char *name, long series)
 bool ls_system_tables_are_current(const char *data_dir, long series)
 {
     char dir[PATH_SIZE];
-    struct ls_file_list list = {0};
+    struct ls_file_list list = {};
     bool current = snprintf(dir, sizeof(dir), "%s/mysql", data_dir) < (int)sizeof(dir) &&
                    ls_file_list_dir(dir, "", ".frm", &list, NULL) == LS_OK && list.count > 0;
 

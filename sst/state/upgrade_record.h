@@ -6,8 +6,6 @@
 
 #include "wsrep/base/error.h"
 
-#include <stdbool.h>
-
 #define LS_UPGRADE_RECORD "mariadb_upgrade_info"
 #define LS_UPGRADE_RECORD_10 "mysql_upgrade_info" /* its name before MariaDB 11 */
 

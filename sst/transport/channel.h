@@ -14,7 +14,6 @@
 #include "wsrep/base/error.h"
 #include "wsrep/base/hash.h" /* struct ls_piece */
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -4,7 +4,6 @@
 
 #include "wsrep/os/tree.h"
 
-#include <stdbool.h>
 #include <string.h>
 
 #define STAGING_DIR ".sst" /* where mariabackup's script unpacks */

@@ -5,7 +5,6 @@
 
 #include "gcomm/core/config.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #define LS_METER_TEXT_SIZE (LS_NAME_SIZE + 288)

@@ -225,7 +225,7 @@ static void connect_local(struct ls_tunnel *t, struct ls_stream *stream)
 {
     struct ls_relay *r = &t->relay;
     struct local *l = add_local(t, stream);
-    struct ls_error err = {0};
+    struct ls_error err = {};
 
     l->connecting = r->touched = true;
     if (dial(t, l, &err) != LS_OK) {
@@ -238,7 +238,7 @@ static void connect_local(struct ls_tunnel *t, struct ls_stream *stream)
 /* False: the tunnel has failed. */
 static bool deliver(struct ls_tunnel *t, struct local *l)
 {
-    struct ls_error err = {0};
+    struct ls_error err = {};
     struct ls_piece piece;
     size_t written;
 

@@ -5,7 +5,6 @@
 
 #include "wsrep/os/address.h"
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

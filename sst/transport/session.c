@@ -13,7 +13,7 @@
 #define CREDIT_BYTES ((size_t)256 << 10)
 #define SHARE_MIN (2 * CREDIT_BYTES) /* of the window, when many streams share it */
 
-_Static_assert(ZSTD_COMPRESSBOUND(LS_SESSION_BLOCK) <= LS_CHANNEL_PAYLOAD_MAX, "a block fits");
+static_assert(ZSTD_COMPRESSBOUND(LS_SESSION_BLOCK) <= LS_CHANNEL_PAYLOAD_MAX, "a block fits");
 
 struct ls_session_block {
     struct ls_session_block *next;

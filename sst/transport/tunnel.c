@@ -91,7 +91,7 @@ static void note_resumed(struct ls_tunnel *t)
 static void link_readable(void *ctx)
 {
     struct ls_tunnel *t = ctx;
-    struct ls_error err = {0};
+    struct ls_error err = {};
     size_t size, got;
     uint8_t *room = ls_channel_input(&t->session.channel, &size);
     enum ls_rc rc = ls_tcp_read(t->link, room, size, &got, &err);
@@ -122,7 +122,7 @@ static const struct ls_tcp_callbacks link_callbacks = {.readable = link_readable
 static void flush_link(struct ls_tunnel *t)
 {
     struct ls_piece pieces[WRITE_PIECES];
-    struct ls_error err = {0};
+    struct ls_error err = {};
 
     while (t->link != NULL && !t->link_blocked) {
         size_t n = ls_channel_output(&t->session.channel, pieces, WRITE_PIECES);

@@ -29,13 +29,13 @@ static void step(const char *kind, const char *detail, size_t size)
     snprintf(text, sizeof(text), "%s %.*s", kind, (int)size, detail);
     if (pattern != NULL && regcomp(&regex, pattern, REG_EXTENDED | REG_NOSUB) == 0) {
         if (regexec(&regex, text, 0, NULL, 0) == 0) {
-            sigqueue(self, SIGKILL, (union sigval){0});
+            sigqueue(self, SIGKILL, (union sigval){});
         }
         regfree(&regex);
     }
 }
 
-#define REAL(name) ((__typeof__(&(name)))dlsym(RTLD_NEXT, #name))
+#define REAL(name) ((typeof(&(name)))dlsym(RTLD_NEXT, #name))
 
 int rename(const char *from, const char *to)
 {

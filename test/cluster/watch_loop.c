@@ -17,7 +17,7 @@
 
 #define READ_US 20000
 #define NOTED_BYTES ((size_t)1 << 20)
-#define NEXT(name) ((__typeof__(name) *)dlsym(RTLD_NEXT, #name))
+#define NEXT(name) ((typeof(name) *)dlsym(RTLD_NEXT, #name))
 
 static __thread size_t turn_bytes __attribute__((tls_model("initial-exec")));
 

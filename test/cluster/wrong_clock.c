@@ -31,11 +31,11 @@ int clock_gettime(clockid_t clock, struct timespec *out)
 int pthread_cond_timedwait(pthread_cond_t *cond, pthread_mutex_t *mutex,
                            const struct timespec *deadline)
 {
-    static __typeof__(pthread_cond_timedwait) *_Atomic usual;
+    static typeof(pthread_cond_timedwait) *_Atomic usual;
     struct timespec right = *deadline;
 
     if (usual == NULL) {
-        usual = (__typeof__(pthread_cond_timedwait) *)dlsym(RTLD_NEXT, "pthread_cond_timedwait");
+        usual = (typeof(pthread_cond_timedwait) *)dlsym(RTLD_NEXT, "pthread_cond_timedwait");
     }
     right.tv_sec -= right.tv_sec > WALL_MIN_S ? offset_s : 0;
     return usual(cond, mutex, &right);

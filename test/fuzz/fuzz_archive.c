@@ -12,7 +12,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
 static void try_reply(const char *text, size_t size)
 {
-    struct ls_listing listing = {0};
+    struct ls_listing listing = {};
     struct ls_s3_error error;
 
     ls_s3_read_error(text, size, &error);
@@ -25,7 +25,7 @@ static void try_reply(const char *text, size_t size)
 static void try_envelope(const char *bytes, size_t size, bool encrypted)
 {
     struct ls_log_keys keys = {.count = encrypted, .newest = encrypted, .keys = {{.id = 1}}};
-    struct ls_ctl_buf stored = {0}, out = {0};
+    struct ls_ctl_buf stored = {}, out = {};
     struct ls_error err;
 
     ls_ctl_buf_bytes(&stored, bytes, size);

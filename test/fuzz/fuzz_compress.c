@@ -19,7 +19,7 @@ static size_t decode(struct ls_decompressor *z, struct ls_piece in, size_t step,
     size_t got = step, total = 0;
 
     while (!*failed && (in.len > 0 || got == step) && total < OUTPUT_MAX) {
-        struct ls_error err = {0};
+        struct ls_error err = {};
         size_t before = in.len;
 
         *failed = ls_decompress(z, &in, out, step, &got, &err) != LS_OK;

@@ -71,7 +71,7 @@ static struct ls_log *open_log(void)
 {
     const struct ls_log_options opt = {
         .dir = dir, .max_bytes = 1 << 20, .segment_bytes = FILE_MAX, .key_file = key_path};
-    struct ls_error err = {0};
+    struct ls_error err = {};
     struct ls_log *log;
     bool damaged;
 
@@ -204,7 +204,7 @@ static void check_entry(const struct ls_entry *e, const void *bytes)
 static size_t check_reader(void)
 {
     uint8_t bytes[FILE_MAX];
-    struct ls_error err = {0};
+    struct ls_error err = {};
     struct ls_log_files files;
     struct ls_entry e;
     size_t count = 0;

@@ -47,7 +47,7 @@ static void check_keys(const struct ls_log_keys *keys)
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
     struct ls_log_keys keys;
-    struct ls_error err = {0};
+    struct ls_error err = {};
 
     if (ls_log_keys_parse((const char *)data, size, &keys, &err) == LS_OK) {
         check_keys(&keys);

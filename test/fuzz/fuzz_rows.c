@@ -55,7 +55,7 @@ static void check_shaped(const uint8_t *data, size_t size)
 {
     static const uint8_t types[] = {1,  2,  3,  4,  5,  7,   8,   9,   10,  11,  12, 13,
                                     15, 16, 17, 18, 19, 140, 141, 246, 252, 254, 255};
-    uint8_t event[LS_EVENT_HEADER + 17] = {0}, *columns = event + LS_EVENT_HEADER + 12, all = 1;
+    uint8_t event[LS_EVENT_HEADER + 17] = {}, *columns = event + LS_EVENT_HEADER + 12, all = 1;
 
     memcpy(columns, (uint8_t[]){1, types[data[0] % sizeof(types)], 2, data[1], data[2]}, 5);
     if (ls_table_map_read(&(struct ls_binlog_event){event, sizeof(event), LS_EVENT_TABLE_MAP},
@@ -134,14 +134,14 @@ static void check_events(const uint8_t *data, size_t size)
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
     struct ls_logged_sql sql = {(const char *)data, size, "db"};
-    struct ls_ctl_buf text = {0};
+    struct ls_ctl_buf text = {};
     struct ls_rows rows;
     int64_t first, last;
 
     if (size >= LS_EVENT_HEADER) {
         (void)ls_table_map_read(&(struct ls_binlog_event){data, size, LS_EVENT_TABLE_MAP}, &map);
         ls_events_session(&(struct ls_binlog_event){data, size, LS_EVENT_QUERY},
-                          &(struct ls_query_session){0});
+                          &(struct ls_query_session){});
         if (ls_rows_read(&(struct ls_binlog_event){data, size, 23 + data[0] % 10}, &rows)) {
             LS_ASSERT(rows.head <= size);
             (void)ls_rows_have_column(&rows, rows.count - 1);

@@ -26,7 +26,7 @@ static enum ls_rc feed(struct ls_session *s, const uint8_t *bytes, size_t size)
 
 static enum ls_rc feed_frame(struct ls_session *s, struct ls_reader *r, bool packed)
 {
-    uint8_t frame[LS_CHANNEL_HEAD_SIZE + 1024], payload[UINT8_MAX] = {0};
+    uint8_t frame[LS_CHANNEL_HEAD_SIZE + 1024], payload[UINT8_MAX] = {};
     struct ls_writer w = ls_writer_init(frame + LS_FRAME_HEADER_SIZE, 20);
     uint8_t type = packed ? LS_CHANNEL_DATA : LS_CHANNEL_RESUME + ls_get_u8(r) % 9;
     size_t size = type == LS_CHANNEL_DATA ? ls_get_u8(r) : 0;
@@ -46,7 +46,7 @@ static enum ls_rc feed_frame(struct ls_session *s, struct ls_reader *r, bool pac
 
 static enum ls_rc step(struct ls_session *s, struct ls_reader *r)
 {
-    uint8_t bytes[UINT8_MAX] = {0}, kind = ls_get_u8(r) % STEPS;
+    uint8_t bytes[UINT8_MAX] = {}, kind = ls_get_u8(r) % STEPS;
 
     if (kind == FRAME || kind == PACKED_FRAME) {
         return feed_frame(s, r, kind == PACKED_FRAME);

@@ -72,7 +72,7 @@ static void read_clauses(const uint8_t *data, size_t size)
     read_traceless(&text);
     ls_clauses_each_fill(&text, check_fill, &text);
     (void)ls_charsets_may_default(&text);
-    (void)ls_clauses_read_alter(&text, &(struct ls_alter){0});
+    (void)ls_clauses_read_alter(&text, &(struct ls_alter){});
     (void)ls_clauses_drop(&text, "a");
     (void)ls_clauses_order_by(&text, "a");
     free(ls_clauses_add_first(&text, "FORCE", &len));
@@ -89,16 +89,16 @@ static void read_clauses(const uint8_t *data, size_t size)
     free(ls_ignored_keys_rewrite(&text, "`PRIMARY` (`a`), `i` (`b`, `c`(10))", &len));
     (void)ls_engines_selects_variable(&text);
     const struct ls_statement st = ls_statement_parse(&text);
-    (void)ls_event_clauses_read(&st, &(struct ls_event_clauses){0});
+    (void)ls_event_clauses_read(&st, &(struct ls_event_clauses){});
     free(ls_sql_rewrite_spelling(&text, &text, &len));
     (void)ls_sql_changes_own_quoting(&text);
     (void)ls_sql_joins_words(&text);
     (void)ls_sql_gives_options(&text, ls_sql_creates_from_query(&text));
     (void)ls_sql_swaps_tablespace(&text);
-    (void)ls_sql_find_unrepeatable(&text, &(struct ls_sql_context){0});
+    (void)ls_sql_find_unrepeatable(&text, &(struct ls_sql_context){});
     (void)ls_sql_needs_session(&text);
     (void)ls_buildable_of(&text);
-    (void)ls_build_report_decode(data, size, &(struct ls_build_report){0});
+    (void)ls_build_report_decode(data, size, &(struct ls_build_report){});
     LS_ASSERT(ls_row_count((struct ls_piece){data, size}, "shop", "orders") <= size);
     (void)ls_sql_is_on_proxies(&text);
     if (ls_rewrite_read(data, size, &query)) {

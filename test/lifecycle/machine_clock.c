@@ -39,7 +39,7 @@ int gettimeofday(struct timeval *out, void *zone)
 
 time_t time(time_t *out)
 {
-    struct timespec now = {0};
+    struct timespec now = {};
 
     clock_gettime(CLOCK_REALTIME, &now);
     if (out != NULL) {

@@ -13,7 +13,7 @@
 #define LARGE ((size_t)24 << 20)
 #define TURN_BYTES ((size_t)4 << 20)
 
-static _Thread_local size_t turn_bytes;
+static thread_local size_t turn_bytes;
 static atomic_size_t most_bytes;
 
 static void count(const struct ls_piece *pieces, size_t n)
@@ -24,11 +24,11 @@ static void count(const struct ls_piece *pieces, size_t n)
 }
 
 /* NOLINTBEGIN(bugprone-reserved-identifier,cert-dcl37-c,cert-dcl51-cpp): the linker's names */
-__typeof__(ls_net_flush) __real_ls_net_flush, __wrap_ls_net_flush;
-__typeof__(ls_hash64) __real_ls_hash64, __wrap_ls_hash64;
-__typeof__(ls_hash64_pieces) __real_ls_hash64_pieces, __wrap_ls_hash64_pieces;
-__typeof__(ls_hasher_add) __real_ls_hasher_add, __wrap_ls_hasher_add;
-__typeof__(ls_file_write_pieces_at) __real_ls_file_write_pieces_at, __wrap_ls_file_write_pieces_at;
+typeof(ls_net_flush) __real_ls_net_flush, __wrap_ls_net_flush;
+typeof(ls_hash64) __real_ls_hash64, __wrap_ls_hash64;
+typeof(ls_hash64_pieces) __real_ls_hash64_pieces, __wrap_ls_hash64_pieces;
+typeof(ls_hasher_add) __real_ls_hasher_add, __wrap_ls_hasher_add;
+typeof(ls_file_write_pieces_at) __real_ls_file_write_pieces_at, __wrap_ls_file_write_pieces_at;
 
 /* Only a loop calls it, at the end of each turn. */
 void __wrap_ls_net_flush(struct ls_net *net)

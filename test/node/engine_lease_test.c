@@ -13,7 +13,7 @@
 #define PATIENCE_US 20000000
 #define COMMITS 300
 
-static _Thread_local unsigned wakes; /* of a loop, by this thread */
+static thread_local unsigned wakes; /* of a loop, by this thread */
 
 /* NOLINTBEGIN(bugprone-reserved-identifier,cert-dcl37-c,cert-dcl51-cpp): the linker's names */
 void __real_ls_async_send(struct ls_async *a);

@@ -57,7 +57,7 @@ void ls_backups_restore(struct ls_node *n)
     struct ls_world *w = n->world;
     struct ls_backup *b = &n->restored;
 
-    *b = n->arbiter ? (struct ls_backup){0} : w->backup;
+    *b = n->arbiter ? (struct ls_backup){} : w->backup;
     if (!b->db.valid) {
         return;
     }
@@ -75,7 +75,7 @@ void ls_backups_restore(struct ls_node *n)
 
 struct ls_lineage ls_backups_lineage(const struct ls_node *n)
 {
-    struct ls_lineage l = {0};
+    struct ls_lineage l = {};
 
     if (n->restored.db.valid) {
         l = n->restored.db.view;

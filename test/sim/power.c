@@ -17,7 +17,7 @@ static const struct ls_uuid *epoch_of(const struct ls_node *n)
 /* Whether the database has the write-sets of the order; also true while that is not known. */
 static bool is_true(const struct ls_oracle *o, const struct ls_database *db)
 {
-    struct ls_database truth = {0};
+    struct ls_database truth = {};
 
     for (uint64_t i = 0; i < o->order_count && truth.seqno < db->seqno; i++) {
         const struct ls_order_record *r = &o->order[i];

@@ -254,8 +254,8 @@ static bool becomes_well(struct ls_world *w)
 
 void ls_replicas_run(struct ls_world *w)
 {
-    struct ls_log_pos ends[BEHIND_STEPS] = {0};
-    enum harm kinds[LS_SIM_MAX_NODES] = {0};
+    struct ls_log_pos ends[BEHIND_STEPS] = {};
+    enum harm kinds[LS_SIM_MAX_NODES] = {};
 
     if (!becomes_well(w)) {
         return;

@@ -309,7 +309,7 @@ bool ls_sites_may_receive(struct ls_node *n, const struct ls_uuid *from, struct 
                !ls_config_is_replica(own, from);
     case LS_MSG_VOTE_RESP:
         if (w->plant == LS_PLANT_TAKE_OVER_BLIND && status_of(n).forcing) {
-            m->u.vote.pos = (struct ls_log_pos){0};
+            m->u.vote.pos = (struct ls_log_pos){};
         }
         return true;
     default:

@@ -85,7 +85,7 @@ static void report_write_ability(struct ls_node *n, const struct ls_core_status 
         params.write_ability = LS_WRITE_ABILITY_ABLE;
     } else if (ls_world_chance(w, params.write_ability == LS_WRITE_ABILITY_ABLE ? 0.002 : 0.01)) {
         params.write_ability = params.write_ability != LS_WRITE_ABILITY_ABLE ? LS_WRITE_ABILITY_ABLE
-                               : is_calm(w)                                  ? LS_WRITE_ABILITY_LATE
+                               : is_calm(w) ? LS_WRITE_ABILITY_LATE
                                             : (uint8_t)ls_world_between(w, LS_WRITE_ABILITY_LATE,
                                                                         LS_WRITE_ABILITY_REFUSES);
         params.proxy_checked = !is_calm(w) && ls_world_chance(w, 0.7);

@@ -3,8 +3,6 @@
 #ifndef LS_TEST_UNIT_NAMESPACE_H
 #define LS_TEST_UNIT_NAMESPACE_H
 
-#include <stdbool.h>
-
 /* kind is CLONE_NEWNS or CLONE_NEWNET. */
 bool namespace_enter(int kind);
 

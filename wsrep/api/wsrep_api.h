@@ -7,7 +7,6 @@
 #ifndef LS_API_WSREP_API_H
 #define LS_API_WSREP_API_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

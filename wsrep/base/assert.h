@@ -6,7 +6,7 @@
 #ifndef LS_BASE_ASSERT_H
 #define LS_BASE_ASSERT_H
 
-_Noreturn void ls_assert_failed(const char *expr, const char *file, int line, const char *func);
+[[noreturn]] void ls_assert_failed(const char *expr, const char *file, int line, const char *func);
 
 #define LS_ASSERT(expr) ((expr) ? (void)0 : ls_assert_failed(#expr, __FILE__, __LINE__, __func__))
 

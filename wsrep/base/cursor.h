@@ -5,7 +5,6 @@
 #ifndef LS_BASE_CURSOR_H
 #define LS_BASE_CURSOR_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <string.h>

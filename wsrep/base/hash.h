@@ -3,7 +3,6 @@
 #ifndef LS_BASE_HASH_H
 #define LS_BASE_HASH_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

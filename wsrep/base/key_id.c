@@ -43,7 +43,7 @@ bool ls_key_id_parse(const char *text, size_t size, struct ls_key_id *out)
     if (size == 2 * sizeof(out->b) && ls_text_from_hex(text, out->b, sizeof(out->b))) {
         return true;
     }
-    *out = (struct ls_key_id){0};
+    *out = (struct ls_key_id){};
     return false;
 }
 
@@ -71,7 +71,7 @@ void ls_key_list_add(struct ls_key_list *l, const struct ls_key_id *k)
 /* *key stays zero if the line is of another kind. */
 static bool read_line(const char *line, const char *kind, struct ls_key_id *key)
 {
-    *key = (struct ls_key_id){0};
+    *key = (struct ls_key_id){};
     if (strncasecmp(line, kind, strlen(kind)) != 0) {
         return true;
     }

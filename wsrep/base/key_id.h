@@ -3,7 +3,6 @@
 #ifndef LS_BASE_KEY_ID_H
 #define LS_BASE_KEY_ID_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -52,7 +52,7 @@ void ls_logger_write(enum ls_logger_level level, const char *fmt, ...)
     }
 }
 
-_Noreturn void ls_assert_failed(const char *expr, const char *file, int line, const char *func)
+[[noreturn]] void ls_assert_failed(const char *expr, const char *file, int line, const char *func)
 {
     ls_logger_write(LS_LOGGER_FATAL, "Assertion failed: %s, in %s at %s:%d", expr, func, file,
                     line);

@@ -6,8 +6,6 @@
 #ifndef LS_BASE_LOGGER_H
 #define LS_BASE_LOGGER_H
 
-#include <stdbool.h>
-
 enum ls_logger_level {
     LS_LOGGER_FATAL = 0,
     LS_LOGGER_ERROR = 1,

@@ -4,6 +4,7 @@
 #include <ctype.h>
 #include <errno.h>
 #include <math.h>
+#include <stdckdint.h>
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
@@ -56,10 +57,10 @@ bool ls_option_parse_int(const char *text, int64_t *out)
         }
         factor <<= 10 * (unit - units + 1);
     }
-    if (v > INT64_MAX / factor || v < INT64_MIN / factor) {
+    if (ckd_mul(&v, v, factor)) {
         return false;
     }
-    *out = v * factor;
+    *out = v;
     return true;
 }
 

@@ -2,7 +2,6 @@
 #ifndef LS_BASE_TEXT_H
 #define LS_BASE_TEXT_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -4,7 +4,6 @@
 
 #include "wsrep/base/prng.h"
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
@@ -48,6 +47,6 @@ bool ls_gtid_parse(const char *s, struct ls_gtid *out);
 
 /* For a printf of one uuid: ls_uuid_format into a compound literal. Valid in the full expression.
  */
-#define LS_UUID_STR(u) ls_uuid_format((u), (char[LS_UUID_STR_SIZE]){0})
+#define LS_UUID_STR(u) ls_uuid_format((u), (char[LS_UUID_STR_SIZE]){})
 
 #endif

@@ -2,7 +2,6 @@
 #ifndef LS_OS_BASE64_H
 #define LS_OS_BASE64_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

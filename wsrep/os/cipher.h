@@ -3,7 +3,6 @@
 #ifndef LS_OS_CIPHER_H
 #define LS_OS_CIPHER_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

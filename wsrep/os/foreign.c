@@ -51,7 +51,7 @@ void ls_foreign_unlock(void *lock)
 bool ls_foreign_lock_knows_owner(void)
 {
     pthread_rwlock_t lock = PTHREAD_RWLOCK_INITIALIZER;
-    const struct timespec long_ago = {0};
+    const struct timespec long_ago = {};
 
     if (pthread_rwlock_wrlock(&lock) != 0) {
         return false;

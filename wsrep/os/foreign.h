@@ -2,7 +2,6 @@
 #ifndef LS_OS_FOREIGN_H
 #define LS_OS_FOREIGN_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 /* Copies up to `size` bytes from an address that may be invalid, and zeroes the rest of `out`.

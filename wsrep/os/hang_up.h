@@ -2,8 +2,6 @@
 #ifndef LS_OS_HANG_UP_H
 #define LS_OS_HANG_UP_H
 
-#include <stdbool.h>
-
 /* Lets the owner of the socket write its answer, and then read the end of the stream. Call it on
  * the owner's thread. Returns false if it is no TCP socket, or the peer has already sent more. */
 bool ls_hang_up_after_answer(int fd);

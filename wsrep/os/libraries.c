@@ -27,7 +27,7 @@ static int note_path(struct dl_phdr_info *info, size_t size, void *arg)
 
 void ls_libraries_each_with(const char *symbol, ls_library_symbol_fn *fn, void *ctx)
 {
-    struct paths all = {0};
+    struct paths all = {};
 
     (void)dl_iterate_phdr(note_path, &all);
     for (size_t i = 0; i < all.count; i++) {

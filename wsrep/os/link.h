@@ -4,7 +4,6 @@
 
 #include "wsrep/base/error.h"
 
-#include <stdbool.h>
 #include <stddef.h>
 
 /* The target of a symbolic link. False if path is none, or the target does not fit. */

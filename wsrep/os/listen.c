@@ -9,7 +9,6 @@
 #include <netinet/in.h>
 #include <netinet/tcp.h>
 #include <poll.h>
-#include <stdbool.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/socket.h>
@@ -94,7 +93,7 @@ static enum ls_rc bind_any(const char *host, uint16_t port, int backlog, int *ou
 
 static uint16_t bound_port(int fd)
 {
-    union address a = {0};
+    union address a = {};
     socklen_t len = sizeof(a);
     in_port_t port = 0;
 

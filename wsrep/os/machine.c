@@ -57,7 +57,7 @@ static uint64_t hardware_of(const struct ifaddrs *all, const char *label)
 struct ls_machine ls_machine_fingerprint(const char *host)
 {
     struct ifaddrs *all;
-    struct ls_machine m = {0};
+    struct ls_machine m = {};
 
     if (ls_address_is_loopback(host)) {
         m.place = ls_hash64(host, strlen(host)); /* its peers are on whichever machine it runs on */

@@ -2,7 +2,6 @@
 #ifndef LS_OS_MACHINE_H
 #define LS_OS_MACHINE_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* Hashes; 0: unknown. */

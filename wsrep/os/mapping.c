@@ -28,8 +28,8 @@ static struct handler {
     bool installed;
     struct sigaction former;
     atomic_bool former_has_run;
-} handlers[LS_FAULT_KINDS] = {
-    [LS_FAULT_OF_FILE] = {.signal = SIGBUS}, [LS_FAULT_OF_ACCESS] = {.signal = SIGSEGV}};
+} handlers[LS_FAULT_KINDS] = {[LS_FAULT_OF_FILE] = {.signal = SIGBUS},
+                              [LS_FAULT_OF_ACCESS] = {.signal = SIGSEGV}};
 
 static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
 static struct range *_Atomic ranges;

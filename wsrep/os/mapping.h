@@ -7,7 +7,6 @@
 #ifndef LS_OS_MAPPING_H
 #define LS_OS_MAPPING_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 struct iovec;

@@ -2,8 +2,6 @@
 #ifndef LS_OS_OWNER_H
 #define LS_OS_OWNER_H
 
-#include <stdbool.h>
-
 /* The effective user id of this process. */
 unsigned ls_owner_self(void);
 /* The user id of the file's owner; root's if there is no such file. */

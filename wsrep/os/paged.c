@@ -57,7 +57,7 @@ void ls_paged_abort(void)
 static bool crypt_chunk(struct ls_paged *p, struct chunk *c, bool encrypt, const void *in,
                         void *out)
 {
-    uint8_t nonce[LS_CIPHER_NONCE_BYTES] = {0};
+    uint8_t nonce[LS_CIPHER_NONCE_BYTES] = {};
 
     memcpy(nonce, &c->nonce, sizeof(c->nonce));
     struct ls_cipher_run run = ls_cipher_begin(p->cipher, encrypt, nonce, nonce, sizeof(nonce));

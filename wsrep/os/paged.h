@@ -20,6 +20,6 @@ void *ls_paged_address(const struct ls_paged *p);
 void ls_paged_destroy(struct ls_paged *p);
 
 /* Logs that a part of a write-set cannot be brought back from its file, and aborts the process. */
-_Noreturn void ls_paged_abort(void);
+[[noreturn]] void ls_paged_abort(void);
 
 #endif

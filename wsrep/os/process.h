@@ -2,15 +2,14 @@
 #ifndef LS_OS_PROCESS_H
 #define LS_OS_PROCESS_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
 /* Aborts with SIGABRT and without a core file: for states in which the server cannot continue and
  * there is no bug to investigate. */
-_Noreturn void ls_process_abort(void);
+[[noreturn]] void ls_process_abort(void);
 /* Exits at once, without the handlers of atexit(). */
-_Noreturn void ls_process_exit(int status);
+[[noreturn]] void ls_process_exit(int status);
 
 int ls_process_id(void);
 

@@ -30,7 +30,7 @@ static int find_protected(struct dl_phdr_info *object, size_t size, void *out)
 
 struct ls_protected ls_protection_of_program(void)
 {
-    struct ls_protected found = {0};
+    struct ls_protected found = {};
 
     (void)dl_iterate_phdr(find_protected, &found);
     return found;

@@ -2,7 +2,6 @@
 #ifndef LS_OS_SHA1_H
 #define LS_OS_SHA1_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -94,8 +94,8 @@ static bool become(const struct ls_spawn_user *user)
 }
 
 /* In the child. A change of the user clears the signal of our death, so that is set after it. */
-static _Noreturn void execute(const struct ls_spawn_plan *plan, char *const environment[],
-                              pid_t parent, int report)
+[[noreturn]] static void execute(const struct ls_spawn_plan *plan, char *const environment[],
+                                 pid_t parent, int report)
 {
     report = fcntl(report, F_DUPFD_CLOEXEC, 3);
     if (set_descriptors(plan) && (plan->user == NULL || become(plan->user)) &&

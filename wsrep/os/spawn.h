@@ -2,8 +2,6 @@
 #ifndef LS_OS_SPAWN_H
 #define LS_OS_SPAWN_H
 
-#include <stdbool.h>
-
 #define LS_SPAWN_NOTHING (-1) /* as a descriptor: /dev/null */
 
 struct ls_spawn_user {

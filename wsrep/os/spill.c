@@ -22,7 +22,7 @@
 #define GROWING_SPAN ((size_t)3 << 30)
 #define PAGE_ALIGNMENT 4096 /* of every mapping, at least */
 
-_Static_assert(STEP_BYTES % LS_PAGED_CHUNK_BYTES == 0, "a file holds whole chunks");
+static_assert(STEP_BYTES % LS_PAGED_CHUNK_BYTES == 0, "a file holds whole chunks");
 
 struct spill {
     struct spill *next;
@@ -264,7 +264,7 @@ static enum ls_rc resize_in_file(void **block, struct spill *s, size_t size, enu
 static enum ls_rc resize_large(void **block, struct spill *s, size_t size, enum ls_spill_use use,
                                bool may_refuse)
 {
-    struct ls_error why = {0};
+    struct ls_error why = {};
     const enum ls_rc rc = resize_in_file(block, s, size, use, &why);
 
     if (rc == LS_OK) {

@@ -10,7 +10,6 @@
 
 #include "wsrep/base/error.h"
 
-#include <stdbool.h>
 #include <stddef.h>
 
 /* A block up to this size is on the heap. */

@@ -678,7 +678,7 @@ static void listener_event(uv_poll_t *handle, int status, int events)
     struct ls_tcp_listener *l = (struct ls_tcp_listener *)handle;
 
     for (int i = 0; i < ACCEPTS_PER_TURN && l->fd >= 0 && !l->paused; i++) {
-        union address a = {0};
+        union address a = {};
         socklen_t len = sizeof(a);
         int fd = accept4(l->fd, &a.any, &len, SOCK_NONBLOCK | SOCK_CLOEXEC);
         if (fd >= 0) {

@@ -14,7 +14,6 @@
 #include "wsrep/os/loop.h"
 #include "wsrep/os/tls.h"
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -9,7 +9,7 @@
 
 uint32_t ls_tcp_info_lost(int fd)
 {
-    struct tcp_info info = {0};
+    struct tcp_info info = {};
     socklen_t len = sizeof(info);
     uint32_t lost = 0;
 
@@ -25,7 +25,7 @@ uint32_t ls_tcp_info_lost(int fd)
 
 bool ls_tcp_info_awaits_ack(int fd, uint64_t *acked_bytes)
 {
-    struct tcp_info info = {0};
+    struct tcp_info info = {};
     socklen_t len = sizeof(info);
 
     (void)getsockopt(fd, IPPROTO_TCP, TCP_INFO, &info, &len);
@@ -38,7 +38,7 @@ bool ls_tcp_info_awaits_ack(int fd, uint64_t *acked_bytes)
 
 int64_t ls_tcp_info_round_trip_us(int fd)
 {
-    struct tcp_info info = {0};
+    struct tcp_info info = {};
     socklen_t len = sizeof(info);
 
     (void)getsockopt(fd, IPPROTO_TCP, TCP_INFO, &info, &len);

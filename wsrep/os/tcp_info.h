@@ -2,7 +2,6 @@
 #ifndef LS_OS_TCP_INFO_H
 #define LS_OS_TCP_INFO_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* Packets that this side retransmitted, plus those that arrived out of order, as they do when the

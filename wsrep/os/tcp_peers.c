@@ -16,7 +16,7 @@ static uint16_t peer_port(int fd)
         struct sockaddr any;
         struct sockaddr_in v4;
         struct sockaddr_in6 v6;
-    } peer = {.v6 = {0}};
+    } peer = {.v6 = {}};
     socklen_t length = sizeof(peer);
 
     if (getpeername(fd, &peer.any, &length) != 0) {

@@ -2,7 +2,6 @@
 #ifndef LS_OS_TCP_PEERS_H
 #define LS_OS_TCP_PEERS_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* Calls fn with the numeric address and the port of each. False: they cannot be listed. */

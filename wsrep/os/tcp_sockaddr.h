@@ -2,7 +2,6 @@
 #ifndef LS_OS_TCP_SOCKADDR_H
 #define LS_OS_TCP_SOCKADDR_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <sys/socket.h>
 

@@ -8,7 +8,6 @@
 #include "wsrep/base/error.h"
 #include "wsrep/base/key_id.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #define LS_TLS_CHAIN_MAX 102 /* certificates; OpenSSL verifies no longer chain */

@@ -5,7 +5,6 @@
 #include "wsrep/os/tls.h"
 
 #include <openssl/ssl.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 #define LS_TLS_READ_BUFFER ((size_t)64 << 10) /* ciphertext of one recv() */

@@ -9,7 +9,7 @@
 struct ls_key_id ls_tls_key_id(const X509 *cert, bool as_ca)
 {
     uint8_t digest[EVP_MAX_MD_SIZE];
-    struct ls_key_id id = {0};
+    struct ls_key_id id = {};
 
     if (X509_pubkey_digest(cert, EVP_sha256(), digest, NULL) == 1) {
         memcpy(id.b, digest, sizeof(id.b));

@@ -6,7 +6,6 @@
 #include "wsrep/base/hash.h" /* struct ls_piece */
 #include "wsrep/os/tls.h"
 
-#include <stdbool.h>
 #include <stddef.h>
 
 struct ls_tls_session;

@@ -5,7 +5,6 @@
 #include "wsrep/base/error.h"
 
 #include <fts.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 /* Passes each entry of fts(3) to step, the top included, until that fails. A directory comes twice:

@@ -6,8 +6,6 @@
 
 #include "wsrep/base/error.h"
 
-#include <stdbool.h>
-
 struct ls_unsynced;
 
 enum ls_unsynced_scope {

@@ -18,8 +18,8 @@ enum ls_rc ls_watch_open(int *fd, struct ls_error *err)
 enum ls_rc ls_watch_add(int fd, const char *path, enum ls_watch_extra extra, int *directory,
                         struct ls_error *err)
 {
-    static const uint32_t more[] = {
-        [LS_WATCH_OWN_MOVE] = IN_MOVE_SELF, [LS_WATCH_WRITES] = IN_MODIFY | IN_CLOSE_WRITE};
+    static const uint32_t more[] = {[LS_WATCH_OWN_MOVE] = IN_MOVE_SELF,
+                                    [LS_WATCH_WRITES] = IN_MODIFY | IN_CLOSE_WRITE};
 
     *directory = inotify_add_watch(fd, path, EVENTS | more[extra]);
     if (*directory >= 0) {

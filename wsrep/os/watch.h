@@ -7,8 +7,6 @@
 
 #include "wsrep/base/error.h"
 
-#include <stdbool.h>
-
 enum ls_watch_event {
     LS_WATCH_CREATED,
     LS_WATCH_MOVED_IN,

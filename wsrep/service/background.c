@@ -13,7 +13,7 @@ static int ready_fd = -1;
 
 /* The parent: exits when the service reports that it is ready, or with the status of a child that
  * has exited. */
-static _Noreturn void wait_for_child(pid_t child, int fd)
+[[noreturn]] static void wait_for_child(pid_t child, int fd)
 {
     char byte;
     int status;

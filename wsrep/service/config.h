@@ -10,7 +10,6 @@
 #include "wsrep/base/error.h"
 
 #include <argp.h>
-#include <stdbool.h>
 
 struct ls_service_setting {
     const struct argp_option *option;

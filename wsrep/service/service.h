@@ -7,8 +7,6 @@
 
 #include "wsrep/base/error.h"
 
-#include <stdbool.h>
-
 /* ---- log ---- */
 
 /* Lines of ls_logger_write() go to this file from now on, appended, with date and level; NULL: to

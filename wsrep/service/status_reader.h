@@ -5,7 +5,6 @@
 #include "wsrep/base/error.h"
 #include "wsrep/base/status_socket.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* server_socket is the server's own socket. Calls fn for each variable, but only of a complete

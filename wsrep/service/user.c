@@ -43,7 +43,7 @@ enum ls_rc ls_service_user_become(const char *name, const char *const *needed, s
 enum ls_rc ls_service_user_lock(struct ls_error *err)
 {
     struct __user_cap_header_struct header = {.version = _LINUX_CAPABILITY_VERSION_3};
-    struct __user_cap_data_struct sets[_LINUX_CAPABILITY_U32S_3] = {0};
+    struct __user_cap_data_struct sets[_LINUX_CAPABILITY_U32S_3] = {};
     const unsigned others = ~(unsigned)CAP_TO_MASK(CAP_SETUID);
     long status = syscall(SYS_capget, &header, sets);
 

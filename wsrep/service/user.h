@@ -4,8 +4,6 @@
 
 #include "wsrep/base/error.h"
 
-#include <stdbool.h>
-
 /* The process runs as this user. */
 bool ls_service_user_is(const char *name);
 /* Changes the user for good, and keeps the groups. It needs CAP_SETUID. Changes nothing if that

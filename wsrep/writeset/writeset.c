@@ -139,7 +139,7 @@ void *ls_ws_take_ordered_data(struct ls_ws_builder *b, size_t *size)
     void *bytes = b->ordered.bytes;
 
     *size = b->ordered.size;
-    b->ordered = (struct buffer){0};
+    b->ordered = (struct buffer){};
     return bytes;
 }
 
@@ -302,7 +302,7 @@ enum ls_rc ls_ws_view_init(struct ls_ws_view *out, const void *data, size_t size
     uint32_t zero;
     enum ls_rc rc;
 
-    *out = (struct ls_ws_view){0};
+    *out = (struct ls_ws_view){};
     if (!r.failed && (version != LS_WS_VERSION || extensions != 0)) {
         return ls_error_set(err, LS_E_VERSION,
                             "write-set has format version %u.%u, but this node reads only %u.0: "

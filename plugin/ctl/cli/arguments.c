@@ -327,7 +327,7 @@ static enum ls_ctl_exit take_words(struct parser *p)
 
     for (bool options = true; optind < p->argc && code == LS_CTL_OK;) {
         char *word = p->argv[optind];
-        struct syntax s = {0};
+        struct syntax s = {};
 
         for (char *c = word; options && strncmp(word, "--", 2) == 0 && *c != '\0' && *c != '=';
              c++) {
@@ -540,7 +540,7 @@ enum ls_ctl_exit ls_ctl_parse(int argc, char **argv, struct ls_ctl_invocation *o
     struct parser p = {.argv = argv, .argc = argc, .out = out};
     enum ls_ctl_exit code;
 
-    *out = (struct ls_ctl_invocation){0};
+    *out = (struct ls_ctl_invocation){};
     p.given = ls_alloc((size_t)argc * sizeof(*p.given));
     code = take_words(&p);
     code = code != LS_CTL_OK ? code : store_given(&p, false);

@@ -3,7 +3,6 @@
 #ifndef LS_CTL_CLI_COMMAND_H
 #define LS_CTL_CLI_COMMAND_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -9,7 +9,6 @@
 
 #include "wsrep/base/error.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 
 bool ls_ctl_interrupted(void);

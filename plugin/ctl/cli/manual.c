@@ -160,7 +160,7 @@ static void print_entry(const char *term, const char *text, enum format f)
 
 static void print_option(const struct ls_ctl_option *o, enum format f)
 {
-    LS_AUTO_BUF struct ls_ctl_buf term = {0};
+    LS_AUTO_BUF struct ls_ctl_buf term = {};
 
     if (o->letter != '\0') {
         ls_ctl_buf_add(&term, "-%c, ", o->letter);
@@ -233,7 +233,7 @@ static void begin_options(enum format f)
 /* One row for the options of `c` that the section of `home` explains. */
 static void print_references(const struct ls_ctl_command *c, const struct ls_ctl_command *home)
 {
-    LS_AUTO_BUF struct ls_ctl_buf names = {0};
+    LS_AUTO_BUF struct ls_ctl_buf names = {};
 
     for (const struct ls_ctl_option *o = c->options; o != NULL && o->name != NULL; o++) {
         const struct ls_ctl_command *first = home_of(o);
@@ -271,7 +271,7 @@ static void print_own_options(const struct ls_ctl_command *c)
 /* The shared options and the arguments of `c`, if it has any. */
 static void print_synopsis(const struct ls_ctl_command *c)
 {
-    LS_AUTO_BUF struct ls_ctl_buf rest = {0};
+    LS_AUTO_BUF struct ls_ctl_buf rest = {};
     bool archive = false;
 
     for (const struct ls_ctl_option *o = ls_ctl_change_options;
@@ -314,7 +314,7 @@ static const struct ls_ctl_command *first_to_say(const struct ls_ctl_command *c,
 /* A definition that ends a paragraph, such as "DIR is ...", stands once on the reference page. */
 static void print_own_description(const struct ls_ctl_command *c)
 {
-    LS_AUTO_BUF struct ls_ctl_buf text = {0};
+    LS_AUTO_BUF struct ls_ctl_buf text = {};
     const char *rest = c->description;
 
     for (const char *is; (is = strstr(rest, " is ")) != NULL;) {
@@ -352,7 +352,7 @@ static void print_shared_options(bool of_archive)
 
 static void print_connection_options(enum format f)
 {
-    LS_AUTO_BUF struct ls_ctl_buf plain = {0};
+    LS_AUTO_BUF struct ls_ctl_buf plain = {};
 
     print_heading("Connection options", false, f);
     begin_options(f);

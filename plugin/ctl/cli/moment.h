@@ -5,8 +5,6 @@
 #include "plugin/ctl/cli/text.h"
 #include "wsrep/base/error.h"
 
-#include <stdbool.h>
-
 #define LS_MOMENT_HELP                                                                             \
     "A TIME is `14:05`, `yesterday 9:30pm`, `2026-03-01 14:05:30`, the same with `Z` or "          \
     "`+01:00`, `10 minutes ago`, `2h` or `@UNIXTIME`. Without a zone it is in this machine's. A "  \

@@ -2,8 +2,6 @@
 #ifndef LS_CTL_CLI_NAMES_H
 #define LS_CTL_CLI_NAMES_H
 
-#include <stdbool.h>
-
 /* Cuts off a name, bare up to the next dot or in backticks; for free(). NULL: it is empty or not
  * closed, and the cursor stays. */
 char *ls_ctl_take_name(const char **cursor);

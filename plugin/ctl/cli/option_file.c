@@ -97,7 +97,7 @@ static char *option_name(char *name)
 
 static enum ls_rc include_dir(const struct reader *r, const char *dir, int depth)
 {
-    struct ls_file_list list = {0};
+    struct ls_file_list list = {};
     enum ls_rc rc = LS_OK;
 
     if (ls_file_list_dir(dir, "", ".cnf", &list, NULL) != LS_OK) {

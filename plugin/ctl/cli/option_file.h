@@ -5,8 +5,6 @@
 
 #include "wsrep/base/error.h"
 
-#include <stdbool.h>
-
 /* --no-defaults, --defaults-file, --defaults-extra-file and --defaults-group-suffix. */
 struct ls_ctl_file_choice {
     bool none;

@@ -71,8 +71,8 @@ static void write_styled(FILE *stream, enum ls_ctl_style style, const char *safe
 
 static LS_CTL_PRINTF(1, 0) char *format_safe(const char *fmt, va_list args)
 {
-    LS_AUTO_BUF struct ls_ctl_buf raw = {0};
-    struct ls_ctl_buf safe = {0};
+    LS_AUTO_BUF struct ls_ctl_buf raw = {};
+    struct ls_ctl_buf safe = {};
 
     ls_ctl_buf_vadd(&raw, fmt, args);
     ls_ctl_buf_safe(&safe, raw.text, raw.size);
@@ -249,7 +249,7 @@ void ls_ctl_cell_number(struct ls_ctl_table *t, int64_t number)
 
 void ls_ctl_table_print(struct ls_ctl_table *t)
 {
-    size_t widths[MAX_COLUMNS] = {0}, blanks = 0;
+    size_t widths[MAX_COLUMNS] = {}, blanks = 0;
 
     for (size_t i = 0; i < t->count; i++) {
         size_t width = ls_ctl_text_width(t->cells[i].text), *widest = &widths[i % t->columns];
@@ -323,7 +323,7 @@ static void add_bar(struct ls_ctl_buf *b, double share)
 void ls_ctl_progress(int64_t done, int64_t total, const char *unit, const char *label, ...)
 {
     int64_t now = ls_clock_us();
-    struct ls_ctl_buf line = {0};
+    struct ls_ctl_buf line = {};
     char *text;
     bool redraw;
 

@@ -35,7 +35,7 @@ static inline void ls_scope_close_file(const int *fd)
  * ls_ctl_exit. */
 #define LS_TRY(call)                                                                               \
     do {                                                                                           \
-        __typeof__(call) ls_try_result = (call);                                                   \
+        typeof(call) ls_try_result = (call);                                                       \
         if (ls_try_result != 0) {                                                                  \
             return ls_try_result;                                                                  \
         }                                                                                          \

@@ -3,7 +3,6 @@
 
 #include "wsrep/os/capture.h"
 
-#include <stdbool.h>
 #include <stdio.h>
 
 #define MARK " Ver "

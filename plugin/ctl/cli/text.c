@@ -15,7 +15,7 @@
 
 char *ls_ctl_format(const char *fmt, ...)
 {
-    struct ls_ctl_buf b = {0};
+    struct ls_ctl_buf b = {};
     va_list args;
 
     va_start(args, fmt);
@@ -72,7 +72,7 @@ const char *ls_ctl_buf_text(const struct ls_ctl_buf *b)
 void ls_ctl_buf_free(struct ls_ctl_buf *b)
 {
     free(b->text);
-    *b = (struct ls_ctl_buf){0};
+    *b = (struct ls_ctl_buf){};
 }
 
 /* quote is the quote character that encloses the text, or NUL. */
@@ -230,7 +230,7 @@ size_t ls_ctl_text_width(const char *text)
 
 json_t *ls_ctl_json_text(const char *text)
 {
-    struct ls_ctl_buf b = {0};
+    struct ls_ctl_buf b = {};
     json_t *value = text != NULL ? json_string(text) : json_null();
 
     if (value == NULL && text != NULL) {

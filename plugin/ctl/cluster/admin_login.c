@@ -267,7 +267,7 @@ static void take_setting(const struct ls_ctl_setting *s, void *ctx)
 
 bool ls_ctl_admin_read_file(struct ls_ctl_admin *out)
 {
-    *out = (struct ls_ctl_admin){0};
+    *out = (struct ls_ctl_admin){};
     if (!ls_ctl_file_choice.none && ls_ctl_file_choice.only == NULL) {
         (void)ls_ctl_option_file_read(LS_CTL_ADMIN_FILE, take_setting, out, NULL);
     }

@@ -26,7 +26,7 @@ json_t *ls_ctl_build_of(const struct ls_ctl_node *n, const char *db, const char 
 char *ls_ctl_build_progress(const json_t *build)
 {
     const json_t *parts = json_object_get(build, "nodes");
-    LS_AUTO_BUF struct ls_ctl_buf text = {0};
+    LS_AUTO_BUF struct ls_ctl_buf text = {};
 
     LS_EACH_JSON (part, parts) {
         int64_t rows = ls_ctl_json_number(part, "rows", 0);

@@ -74,7 +74,7 @@ json_t *ls_doctor_report(struct ls_doctor *d, const struct ls_ctl_node *n,
                          enum ls_doctor_severity severity, const char *fix, const char *problem,
                          ...)
 {
-    LS_AUTO_BUF struct ls_ctl_buf text = {0};
+    LS_AUTO_BUF struct ls_ctl_buf text = {};
     json_t *finding = NULL;
     va_list args;
 
@@ -124,7 +124,7 @@ void ls_doctor_print_finding(const json_t *f)
                                                                        : LS_CTL_DIM;
     const json_t *sql = json_object_get(f, "sql");
     const json_t *nodes = json_object_get(f, "nodes");
-    LS_AUTO_BUF struct ls_ctl_buf on = {0};
+    LS_AUTO_BUF struct ls_ctl_buf on = {};
 
     for (size_t i = 0; i < json_array_size(nodes); i++) {
         ls_ctl_buf_add(&on, "%s%s", i == 0 ? " on " : ", ",

@@ -314,7 +314,7 @@ static bool close_idle(struct ls_ctl_node *n, int64_t timeout_us, struct ls_clie
             ls_ctl_rows(n, "SELECT p.ID AS id, " IS_BUSY " AS busy, " CLIENTS, true);
 
         ok = rows != NULL;
-        *left = (struct ls_clients){0};
+        *left = (struct ls_clients){};
         LS_EACH_JSON (row, rows) {
             int64_t id = ls_ctl_json_number(row, "id", 0);
 
@@ -344,7 +344,7 @@ enum ls_ctl_exit ls_clients_await(struct ls_ctl_node *n, const struct ls_clients
 {
     struct ls_wait wait = ls_wait_begin(w->timeout_us, POLL_US);
     int64_t arrived_us = 0;
-    struct count c = {0};
+    struct count c = {};
     LS_AUTO_BY(end_handover)
     struct handover handover = begin_handover(w->close ? LEAVE_US : INT64_MAX);
     int64_t cut = 0;

@@ -308,7 +308,7 @@ static bool open_nodes(struct ls_ctl_cluster *c, const struct ls_ctl_list *liste
 
 bool ls_ctl_cluster_open(struct ls_ctl_cluster *c)
 {
-    *c = (struct ls_ctl_cluster){0};
+    *c = (struct ls_ctl_cluster){};
     return open_nodes(c, &ls_ctl_login.nodes);
 }
 
@@ -338,7 +338,7 @@ void ls_ctl_cluster_survey(struct ls_ctl_cluster *c)
 
 void ls_ctl_cluster_open_at(struct ls_ctl_cluster *c, const struct ls_ctl_list *addresses)
 {
-    *c = (struct ls_ctl_cluster){0};
+    *c = (struct ls_ctl_cluster){};
     if (addresses->count > 0) {
         open_nodes(c, addresses);
     }
@@ -372,5 +372,5 @@ void ls_ctl_cluster_close(struct ls_ctl_cluster *c)
         ls_ctl_node_free(n);
     }
     free(c->nodes);
-    *c = (struct ls_ctl_cluster){0};
+    *c = (struct ls_ctl_cluster){};
 }

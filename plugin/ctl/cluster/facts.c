@@ -136,7 +136,7 @@ void ls_ctl_check_unmatched(struct ls_problems *p, const struct ls_ctl_cluster *
 
 void ls_ctl_warn_of_unmatched(const struct ls_ctl_cluster *c)
 {
-    struct ls_problems p = {0};
+    struct ls_problems p = {};
 
     ls_ctl_check_unmatched(&p, c);
     if (!c->listed && p.list != NULL) {
@@ -151,7 +151,7 @@ json_t *ls_ctl_missing_explained(const struct ls_ctl_cluster *c)
 
     if (json_array_size(missing) > 0) {
         struct ls_facts f = ls_ctl_facts(ls_ctl_missing_witness(c));
-        struct ls_problems p = {0};
+        struct ls_problems p = {};
 
         ls_problems_of_missing(&p, &f, missing);
         for (size_t i = 0; i < json_array_size(missing); i++) {

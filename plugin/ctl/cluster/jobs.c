@@ -41,7 +41,7 @@ bool ls_ctl_job_fits(const json_t *data)
 static bool post(struct ls_ctl_node *n, const char *name, const json_t *data, int64_t replaced)
 {
     bool may_have = n->provider == LS_CTL_LOCKSTEP;
-    LS_AUTO_BUF struct ls_ctl_buf value = {0};
+    LS_AUTO_BUF struct ls_ctl_buf value = {};
 
     if (!may_have || !ls_ctl_job_fits(data)) {
         n->error_number = 0;

@@ -181,7 +181,7 @@ void ls_ctl_members_free(struct ls_ctl_members *all)
 {
     free(all->at);
     json_decref(all->rows);
-    *all = (struct ls_ctl_members){0};
+    *all = (struct ls_ctl_members){};
 }
 
 const char *ls_ctl_writer_name(const struct ls_ctl_node *n)

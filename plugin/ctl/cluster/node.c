@@ -95,7 +95,7 @@ static bool ends_connection(unsigned error_number)
 static LS_CTL_PRINTF(3, 0) bool run(struct ls_ctl_node *n, MYSQL_RES **result, const char *fmt,
                                     va_list args)
 {
-    LS_AUTO_BUF struct ls_ctl_buf sql = {0};
+    LS_AUTO_BUF struct ls_ctl_buf sql = {};
     struct ls_ctl_guard guard;
     enum ls_rc broken;
     bool ok;

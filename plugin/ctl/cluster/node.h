@@ -9,7 +9,6 @@
 #include "plugin/ctl/cli/text.h"
 
 #include <mysql.h>
-#include <stdbool.h>
 
 enum ls_ctl_provider { LS_CTL_NO_PROVIDER, LS_CTL_GALERA, LS_CTL_LOCKSTEP };
 

@@ -127,7 +127,7 @@ static bool awaits_writer(const json_t *e)
  * "unknown" if it may be disabled on purpose, "shared" if it is that and enabled, "on_writer"}. */
 static void merge(json_t *events, const struct ls_ctl_node *n, json_t *row)
 {
-    LS_AUTO_BUF struct ls_ctl_buf name = {0};
+    LS_AUTO_BUF struct ls_ctl_buf name = {};
 
     ls_ctl_buf_sql(&name, "`%s`.`%s`", ls_ctl_json_get(row, "db"), ls_ctl_json_get(row, "name"));
     if (json_object_get(events, name.text) == NULL) {
@@ -164,7 +164,7 @@ static json_t *enabling_sql(const char *name, const char *definer)
     const char *at = strrchr(definer, '@');
     LS_AUTO char *user = ls_ctl_format(
         "%.*s", (int)(at != NULL ? (size_t)(at - definer) : strlen(definer)), definer);
-    LS_AUTO_BUF struct ls_ctl_buf b = {0};
+    LS_AUTO_BUF struct ls_ctl_buf b = {};
 
     ls_ctl_buf_sql(&b, "ALTER DEFINER = `%s`", user);
     if (at != NULL && at[1] != '\0') {
@@ -222,7 +222,7 @@ static void conclude_without_sql(json_t *findings, struct group *g, bool warning
  */
 static void conclude_shared(json_t *findings, struct group *g, const struct ls_ctl_cluster *c)
 {
-    LS_AUTO_BUF struct ls_ctl_buf others = {0};
+    LS_AUTO_BUF struct ls_ctl_buf others = {};
     const char *writer = NULL;
     bool any_is_on = false;
 
@@ -261,8 +261,8 @@ json_t *ls_doctor_event_findings(const struct ls_ctl_cluster *c)
     json_t **rows = ls_alloc((c->count + 1) * sizeof(json_t *));
     json_auto_t *events = json_object();
     json_t *findings = json_array(), *e;
-    struct group several = {0}, none = {0}, unscheduled = {0}, unknown = {0}, shared = {0};
-    struct group local = {0}, stopped = {0};
+    struct group several = {}, none = {}, unscheduled = {}, unknown = {}, shared = {};
+    struct group local = {}, stopped = {};
     bool knows_writer = false, is_stopped_scheduled = false;
     struct ls_ctl_cluster nodes = *c;
     const char *name;

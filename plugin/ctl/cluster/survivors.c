@@ -156,7 +156,7 @@ static void add_membership(json_t *o, const json_t *survivors, const json_t *sou
 {
     const json_t *members = json_object_get(newest, "members");
     const json_t *tiebreaker = find_member(survivors, ls_ctl_json_get(newest, "tiebreaker"));
-    int64_t weight[2] = {0}, voters[2] = {0}; /* of the absent and of the present */
+    int64_t weight[2] = {}, voters[2] = {}; /* of the absent and of the present */
     json_t *missing = json_array(), *arbitrators = json_array();
 
     LS_EACH_JSON (m, members) {

@@ -44,7 +44,7 @@ static size_t add_absent(json_t *rows, const struct ls_ctl_cluster *c)
 static enum ls_ctl_exit try_nodes(void)
 {
     json_t *rows = json_array();
-    LS_AUTO_BY(ls_ctl_cluster_close) struct ls_ctl_cluster c = {0};
+    LS_AUTO_BY(ls_ctl_cluster_close) struct ls_ctl_cluster c = {};
     size_t failed = 0;
 
     ls_ctl_login.accounts = LS_CTL_ADMIN_OVER_TCP;
@@ -73,7 +73,7 @@ static enum ls_ctl_exit try_nodes(void)
 /* A missing node may have another certificate. */
 static bool all_have_node_certificates(void)
 {
-    LS_AUTO_BY(ls_ctl_cluster_close) struct ls_ctl_cluster c = {0};
+    LS_AUTO_BY(ls_ctl_cluster_close) struct ls_ctl_cluster c = {};
 
     if (!ls_ctl_cluster_open(&c)) {
         return false;

@@ -358,7 +358,7 @@ static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
 {
     struct summary s = {json_object(), json_object(), json_object(), json_array(),
                         .skipped = json_array()};
-    LS_AUTO_BY(ls_ctl_cluster_close) struct ls_ctl_cluster c = {0};
+    LS_AUTO_BY(ls_ctl_cluster_close) struct ls_ctl_cluster c = {};
     struct answer *answers;
     json_t *line;
     size_t i;

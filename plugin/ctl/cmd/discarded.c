@@ -43,7 +43,7 @@ static void print_commit(const json_t *commit)
 static void print_advice(const json_t *commit)
 {
     const json_t *file = json_array_get(json_object_get(commit, "files"), 0);
-    LS_AUTO_BUF struct ls_ctl_buf path = {0};
+    LS_AUTO_BUF struct ls_ctl_buf path = {};
     int64_t seqno = seqno_of(commit);
 
     ls_ctl_buf_shell(&path, ls_ctl_json_get(file, "path"));
@@ -64,7 +64,7 @@ static void print_advice(const json_t *commit)
 
 static enum ls_ctl_exit run_list(const struct ls_ctl_list *arguments)
 {
-    LS_AUTO_BY(ls_ctl_cluster_close) struct ls_ctl_cluster c = {0};
+    LS_AUTO_BY(ls_ctl_cluster_close) struct ls_ctl_cluster c = {};
     int64_t unlisted = 0;
 
     LS_TRY(open_cluster(&c));
@@ -133,7 +133,7 @@ static enum ls_ctl_exit dismiss(struct ls_ctl_cluster *c, int64_t seqno)
 
 static enum ls_ctl_exit run_dismiss(const struct ls_ctl_list *arguments)
 {
-    LS_AUTO_BY(ls_ctl_cluster_close) struct ls_ctl_cluster c = {0};
+    LS_AUTO_BY(ls_ctl_cluster_close) struct ls_ctl_cluster c = {};
     enum ls_ctl_exit code = LS_CTL_OK;
     int64_t seqno = 0, last = 0;
     bool listed = false;

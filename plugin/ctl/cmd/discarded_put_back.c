@@ -60,7 +60,7 @@ static enum ls_rc fail_query(const struct put_back *b, struct ls_error *err)
 static enum ls_rc open_table(struct put_back *b, const struct ls_table_map *map,
                              struct ls_error *err)
 {
-    LS_AUTO_BUF struct ls_ctl_buf name = {0};
+    LS_AUTO_BUF struct ls_ctl_buf name = {};
 
     ls_ctl_buf_sql(&name, "`%s`.`%s`", map->db, map->name);
     if (b->table != NULL && strcmp(b->table, name.text) == 0) {
@@ -139,7 +139,7 @@ static enum ls_rc check_change(void *ctx, const struct ls_change *c, struct ls_e
 static enum ls_rc refuse_row(struct put_back *b, const struct ls_table_map *map, const char *reason)
 {
     static const char head[] = " OR (1 AND ";
-    LS_AUTO_BUF struct ls_ctl_buf key = {0};
+    LS_AUTO_BUF struct ls_ctl_buf key = {};
 
     memset(b->compared, false, sizeof(b->compared));
     ls_row_match_add(&key, &b->columns, map, b->before, b->compared);
@@ -153,7 +153,7 @@ static enum ls_rc refuse_row(struct put_back *b, const struct ls_table_map *map,
 static enum ls_rc lock_row(struct put_back *b, const struct ls_table_map *map,
                            const char *condition, const char *reason, struct ls_error *err)
 {
-    LS_AUTO_BUF struct ls_ctl_buf where = {0};
+    LS_AUTO_BUF struct ls_ctl_buf where = {};
 
     memset(b->compared, true, sizeof(b->compared));
     ls_row_match_add(&where, &b->columns, map, b->before, b->compared);
@@ -240,7 +240,7 @@ static enum ls_rc check_children(struct put_back *b, const struct ls_change *c,
 
         end = first + (size_t)ls_ctl_json_number(key, "size", 1);
         if (may_cascade(b, c, first, end)) {
-            LS_AUTO_BUF struct ls_ctl_buf childless = {0};
+            LS_AUTO_BUF struct ls_ctl_buf childless = {};
             LS_AUTO char *reason = ls_ctl_format(
                 "has children in %s.%s, which a foreign key would delete or change. The log cannot "
                 "show whether they were written since. Look at them, and pass --cascade if they "
@@ -258,7 +258,7 @@ static enum ls_rc check_children(struct put_back *b, const struct ls_change *c,
 static enum ls_rc send_rows(struct put_back *b, const struct ls_change *c, struct ls_piece rows,
                             struct ls_error *err)
 {
-    LS_AUTO_BUF struct ls_ctl_buf events = {0};
+    LS_AUTO_BUF struct ls_ctl_buf events = {};
     const uint16_t flags = c->rows.flags | LS_ROWS_STATEMENT_END;
     const uint32_t server = (uint32_t)ls_ctl_json_number(b->node->variables, "server_id", 1);
 
@@ -316,7 +316,7 @@ static enum ls_rc repeat_change(void *ctx, const struct ls_change *c, struct ls_
 
 static void print_export(const struct put_back *b)
 {
-    LS_AUTO_BUF struct ls_ctl_buf options = {0};
+    LS_AUTO_BUF struct ls_ctl_buf options = {};
 
     if (!ls_source_is_excerpt()) {
         ls_ctl_buf_add(&options, " --discarded --seqno %" PRId64, b->seqno);
@@ -374,7 +374,7 @@ static enum ls_ctl_exit commit(struct put_back *b)
     }
     if (!is_whole || n->error_number == ER_LOCK_DEADLOCK) {
         (void)refuse(b, ls_ctl_format("it was rolled back (%s). Repeat the command", n->error));
-        return give_up(b, &(struct ls_error){0});
+        return give_up(b, &(struct ls_error){});
     }
     return ls_ctl_fail(LS_CTL_FAILED,
                        "The commit has failed: %s. Either all rows are back or none; "
@@ -404,10 +404,10 @@ static enum ls_rc find_commit(struct put_back *b, struct ls_history *h, struct l
 
 static enum ls_ctl_exit put_back(struct put_back *b)
 {
-    LS_AUTO_BY(ls_history_close) struct ls_history h = {0};
+    LS_AUTO_BY(ls_history_close) struct ls_history h = {};
     struct ls_ctl_node *n = b->node;
     enum ls_ctl_exit code = LS_CTL_OK;
-    struct ls_error err = {0};
+    struct ls_error err = {};
     const char *name, *needed;
 
     if (!ls_ctl_connect(n)) {
@@ -416,7 +416,7 @@ static enum ls_ctl_exit put_back(struct put_back *b)
     if (!ls_ctl_is_synced(n)) {
         return ls_ctl_fail(LS_CTL_REFUSED, "%s is not Synced. Use another node", n->name);
     }
-    if (ls_send_next_unfit(n, &(size_t){0}, &name, &needed)) {
+    if (ls_send_next_unfit(n, &(size_t){}, &name, &needed)) {
         return ls_ctl_fail(LS_CTL_REFUSED, "%s is not %s on %s. Change it, or use another node",
                            name, needed, n->name);
     }

@@ -20,11 +20,9 @@ static struct ls_ctl_list extra_files;
 static bool close_rest;
 
 #define FILE_OPTION                                                                                \
-    {                                                                                              \
-        "file", "FILE",                                                                            \
-            "The `disabled-file` of `lockstep-health`, if it is not `writer.disabled_file`.",      \
-            .list = &extra_files                                                                   \
-    }
+    {"file", "FILE",                                                                               \
+     "The `disabled-file` of `lockstep-health`, if it is not `writer.disabled_file`.",             \
+     .list = &extra_files}
 
 static const struct ls_ctl_option drain_options[] = {
     {"timeout", "TIME", "How long to wait for clients to leave; 0: not at all. Default: 30 s.",
@@ -100,7 +98,7 @@ static enum ls_ctl_exit drain(struct ls_ctl_node *n, const json_t *files)
 {
     bool drained = ls_drain_file_counts(n, json_string_value(json_array_get(files, 0)));
     bool last = is_last_in_rotation(n);
-    struct ls_clients left = {0};
+    struct ls_clients left = {};
     enum ls_ctl_exit code;
     json_t *o;
 

@@ -98,7 +98,7 @@ static enum ls_rc collect_peers(const struct ls_address *old, const struct ls_ad
     char *rest = NULL;
     json_auto_t *position = ls_ctl_position_read(datadir, err);
     json_t *address;
-    LS_AUTO_BUF struct ls_ctl_buf listed = {0};
+    LS_AUTO_BUF struct ls_ctl_buf listed = {};
     enum ls_rc rc = position != NULL ? ls_setup_peers_add_listed(&listed, err) : err->code;
     size_t i;
 
@@ -122,7 +122,7 @@ static enum ls_rc collect_peers(const struct ls_address *old, const struct ls_ad
 /* The hosts of a certificate with `now` in place of `old`, for free(). */
 static char *replace_host(char *hosts, const char *old, const char *now)
 {
-    struct ls_ctl_buf out = {0};
+    struct ls_ctl_buf out = {};
     char *rest = NULL;
 
     for (char *host = strtok_r(hosts, ",", &rest); host != NULL;
@@ -160,7 +160,7 @@ static enum ls_rc carry_out(struct ls_ctl_node *n, const struct ls_setup_ca *ca,
                             const struct ls_address *old, const struct ls_setup_member *m,
                             struct ls_error *err)
 {
-    LS_AUTO_BUF struct ls_ctl_buf peers = {0};
+    LS_AUTO_BUF struct ls_ctl_buf peers = {};
     LS_AUTO char *datadir = ls_ctl_default_datadir();
 
     LS_TRY(ls_local_server_stop(err));
@@ -173,7 +173,7 @@ static enum ls_rc carry_out(struct ls_ctl_node *n, const struct ls_setup_ca *ca,
 
 static enum ls_ctl_exit show_plan(const struct ls_address *old, const struct ls_setup_member *m)
 {
-    LS_AUTO_BUF struct ls_ctl_buf peers = {0};
+    LS_AUTO_BUF struct ls_ctl_buf peers = {};
     struct ls_error err;
 
     if (collect_peers(old, &m->address, &peers, &err) != LS_OK) {
@@ -266,8 +266,8 @@ static enum ls_ctl_exit check(struct ls_setup_settings *s, struct ls_setup_ca *c
 
 static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
 {
-    struct ls_setup_settings s = {0};
-    LS_AUTO_BY(ls_setup_ca_free) struct ls_setup_ca ca = {0};
+    struct ls_setup_settings s = {};
+    LS_AUTO_BY(ls_setup_ca_free) struct ls_setup_ca ca = {};
     enum ls_ctl_exit code = check(&s, &ca);
     struct ls_setup_member m = s.member;
 

@@ -70,7 +70,7 @@ static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
 {
     LS_AUTO char *datadir =
         arguments->count > 0 ? ls_ctl_format("%s", arguments->items[0]) : ls_ctl_default_datadir();
-    struct ls_error err = {0};
+    struct ls_error err = {};
     json_t *position = ls_ctl_position_read(datadir, &err);
     bool usable = ls_ctl_json_true(position, "usable");
 

@@ -88,7 +88,7 @@ static enum ls_rc check_log_found(const json_t *files, const struct ls_gtid *sto
 
 static enum ls_ctl_exit report(const struct ls_gtid *stored, const char *datadir)
 {
-    struct ls_error err = {0};
+    struct ls_error err = {};
     json_auto_t *files = ls_ctl_position_read(datadir, &err);
 
     if (files == NULL) {

@@ -200,7 +200,7 @@ static enum ls_ctl_exit change_roles(const struct ls_ctl_cluster *c)
 
 static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
 {
-    LS_AUTO_BY(ls_ctl_cluster_close) struct ls_ctl_cluster c = {0};
+    LS_AUTO_BY(ls_ctl_cluster_close) struct ls_ctl_cluster c = {};
 
     if (voters.count + replicas.count == 0) {
         return ls_ctl_fail(LS_CTL_USAGE, "Name a node with --voter or --replica");

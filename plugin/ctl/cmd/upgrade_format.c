@@ -154,7 +154,7 @@ static enum ls_ctl_exit prepare_engines(struct ls_ctl_node *n, const json_t *tab
 /* Such a node would not start again. One that cannot be asked has the warning in its error log. */
 static enum ls_ctl_exit check_log_keys(void)
 {
-    LS_AUTO_BY(ls_ctl_cluster_close) struct ls_ctl_cluster c = {0};
+    LS_AUTO_BY(ls_ctl_cluster_close) struct ls_ctl_cluster c = {};
 
     (void)ls_ctl_cluster_open(&c);
     LS_EACH_NODE (n, &c) {
@@ -194,7 +194,7 @@ static enum ls_ctl_exit raise_to(struct ls_ctl_node *n, int64_t format, json_t *
                    "lacks the patches. To keep it off, first run 'lockstepctl set "
                    "cluster.transparent=no'.");
     }
-    struct engines_plan plan = {0};
+    struct engines_plan plan = {};
     code = plan_engines(n, &plan);
     json_auto_t *tables = plan.tables;
     if (code != LS_CTL_OK) {

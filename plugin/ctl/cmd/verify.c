@@ -49,7 +49,7 @@ static enum ls_ctl_exit verify(struct ls_verify_targets *targets)
 
 static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
 {
-    LS_AUTO_BY(ls_verify_targets_free) struct ls_verify_targets targets = {0};
+    LS_AUTO_BY(ls_verify_targets_free) struct ls_verify_targets targets = {};
 
     if (chunk_rows == 0) {
         return ls_ctl_fail(LS_CTL_USAGE, "--chunk-rows must be at least 1");

@@ -163,7 +163,7 @@ static json_t *read_definition(struct ls_ctl_node *n, const struct ls_verify_obj
                                const char *on_table)
 {
     const struct program_kind *k = NULL;
-    LS_AUTO_BUF struct ls_ctl_buf text = {0}, hint = {0};
+    LS_AUTO_BUF struct ls_ctl_buf text = {}, hint = {};
     MYSQL_RES *result;
     MYSQL_ROW row;
 
@@ -346,7 +346,7 @@ static bool is_wanted(const struct ls_verify *v, const json_t *object)
 /* The objects that the query finds on any node, each once. */
 static LS_CTL_PRINTF(3, 4) json_t *list(struct ls_verify *v, const char *db, const char *fmt, ...)
 {
-    LS_AUTO_BUF struct ls_ctl_buf sql = {0};
+    LS_AUTO_BUF struct ls_ctl_buf sql = {};
     json_t *objects = json_array();
     json_auto_t *seen = json_object();
     va_list args;

@@ -382,7 +382,7 @@ static void leave_out_missing(struct ls_verify *v)
 
     ls_ctl_warn_of_unmatched(&v->cluster);
     LS_EACH_MEMBER (m, &missing) {
-        struct ls_ctl_node n = {0};
+        struct ls_ctl_node n = {};
         LS_AUTO char *reason =
             ls_ctl_format("it is missing: %s", ls_ctl_json_get(m->row, "detail"));
 

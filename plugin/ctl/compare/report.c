@@ -175,7 +175,7 @@ void ls_verify_report_rows(struct ls_verify *v, const struct ls_verify_range *r,
     json_t *nodes = json_array();
     json_auto_t *values = json_array();
     json_t *key_columns = json_array();
-    LS_AUTO_BUF struct ls_ctl_buf where = {0};
+    LS_AUTO_BUF struct ls_ctl_buf where = {};
 
     for (size_t i = 0; i < v->count; i++) {
         json_t *value = json_pack("{s:I,s:o}", "rows", (json_int_t)sums[i].rows, "checksum",
@@ -207,7 +207,7 @@ void ls_verify_report_rows(struct ls_verify *v, const struct ls_verify_range *r,
 void ls_verify_report_not_compared(struct ls_verify *v, const struct ls_verify_object *o,
                                    const char *reason, ...)
 {
-    LS_AUTO_BUF struct ls_ctl_buf text = {0};
+    LS_AUTO_BUF struct ls_ctl_buf text = {};
     json_t *f = new_finding(o);
     va_list args;
 

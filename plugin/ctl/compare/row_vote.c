@@ -54,8 +54,8 @@ static void add_select(struct ls_ctl_buf *sql, const struct ls_ctl_layout *t,
 
 static void take_row(const struct ls_ctl_layout *t, MYSQL_ROW fields, struct ls_repair_row *row)
 {
-    struct ls_ctl_buf where = {0};
-    LS_AUTO_BOUND struct ls_ctl_bound key = {0};
+    struct ls_ctl_buf where = {};
+    LS_AUTO_BOUND struct ls_ctl_bound key = {};
 
     ls_text_copy(row->hash, sizeof(row->hash), fields[0] != NULL ? fields[0] : "");
     ls_text_copy(row->id.hash, sizeof(row->id.hash), ls_repair_has_key(t) ? "" : row->hash);
@@ -122,7 +122,7 @@ bool ls_repair_rows_read(struct ls_ctl_node *n, const struct ls_ctl_layout *t,
                          const struct ls_repair_shape *shape,
                          const struct ls_repair_pieces *conditions, struct ls_repair_rows *out)
 {
-    LS_AUTO_BUF struct ls_ctl_buf sql = {0};
+    LS_AUTO_BUF struct ls_ctl_buf sql = {};
     MYSQL_RES *result;
 
     ls_repair_rows_free(out);
@@ -147,7 +147,7 @@ void ls_repair_rows_free(struct ls_repair_rows *rows)
     }
     free(rows->at);
     free(rows->results);
-    *rows = (struct ls_repair_rows){0};
+    *rows = (struct ls_repair_rows){};
 }
 
 bool ls_repair_add_images(struct ls_repair_pieces *images, const struct ls_repair_shape *shape,

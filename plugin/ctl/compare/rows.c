@@ -115,7 +115,7 @@ static bool is_innodb(const json_t *table)
 
 static enum ls_verify_alignment open_snapshots(struct walk *w, size_t tables)
 {
-    LS_AUTO_BUF struct ls_ctl_buf sql = {0};
+    LS_AUTO_BUF struct ls_ctl_buf sql = {};
     enum ls_verify_alignment result = LS_VERIFY_FAILED;
     size_t end = w->place;
 
@@ -144,7 +144,7 @@ static enum ls_verify_alignment open_snapshots(struct walk *w, size_t tables)
 static bool read_columns(struct ls_verify_peer *p, void *ctx)
 {
     const struct ls_verify_range *r = ctx;
-    LS_AUTO_BUF struct ls_ctl_buf sql = {0};
+    LS_AUTO_BUF struct ls_ctl_buf sql = {};
 
     ls_ctl_buf_add(&sql, "SELECT 0");
     LS_EACH_COLUMN(c, &r->layout->columns)
@@ -194,13 +194,13 @@ static bool key_of_row(struct walk *w, size_t peer, const struct ls_verify_range
 /* No node has more than one row in the range. Names it if they agree on its key. */
 static bool report_single(struct walk *w, struct ls_verify_range *r, const struct ls_ctl_sum *sums)
 {
-    LS_AUTO_BOUND struct ls_ctl_bound key = {0};
+    LS_AUTO_BOUND struct ls_ctl_bound key = {};
     bool ok = true;
     bool one_key = r->layout->key_unique;
     bool all_have = true;
 
     for (size_t i = 0; ok && i < w->v->count; i++) {
-        LS_AUTO_BOUND struct ls_ctl_bound other = {0};
+        LS_AUTO_BOUND struct ls_ctl_bound other = {};
         all_have = all_have && sums[i].rows == 1;
         ok = sums[i].rows == 0 || key_of_row(w, i, r, 1, key.count == 0 ? &key : &other);
         one_key = one_key && (other.count == 0 || ls_ctl_bound_same(&key, &other));
@@ -221,7 +221,7 @@ static bool narrow(struct walk *w, struct ls_verify_range *r, int64_t parent_row
 {
     struct ls_verify *v = w->v;
     LS_AUTO struct ls_ctl_sum *sums = copy_sums(v);
-    LS_AUTO_BOUND struct ls_ctl_bound middle = {0};
+    LS_AUTO_BOUND struct ls_ctl_bound middle = {};
     size_t most = 0;
     int64_t rows = 0;
     bool ok = true;
@@ -417,7 +417,7 @@ static bool walk_table(struct walk *w, struct ls_ctl_bound *after, int *tries)
         v->guide.resume(v->guide.ctx, &w->layout, after);
     }
     while (ok && ls_verify_goes_on(v)) {
-        LS_AUTO_BOUND struct ls_ctl_bound end = {0};
+        LS_AUTO_BOUND struct ls_ctl_bound end = {};
         struct ls_verify_range r = {&w->layout, after, .through = &end};
         int64_t pauses = v->pauses;
         size_t findings = w->findings;
@@ -481,7 +481,7 @@ static void compare_table(struct walk *w)
 {
     struct ls_verify *v = w->v;
     const json_t *table = json_array_get(w->tables, w->place);
-    LS_AUTO_BOUND struct ls_ctl_bound after = {0};
+    LS_AUTO_BOUND struct ls_ctl_bound after = {};
     int tries = 0;
 
     w->object = (struct ls_verify_object){"table", ls_ctl_json_get(table, "db"),

@@ -4,7 +4,6 @@
 #ifndef LS_CTL_COMPARE_SOURCE_CHOICE_H
 #define LS_CTL_COMPARE_SOURCE_CHOICE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -32,7 +32,7 @@ void ls_verify_targets_free(struct ls_verify_targets *all)
         free(all->at[i].table);
     }
     free(all->at);
-    *all = (struct ls_verify_targets){0};
+    *all = (struct ls_verify_targets){};
 }
 
 bool ls_verify_targets_have(const struct ls_verify_targets *all, const json_t *object)

@@ -63,7 +63,7 @@ static char *check_virtual_indexes(const struct ls_ctl_layout *t, const json_t *
 char *ls_repair_zone_choose(const struct ls_verify *v, struct ls_ctl_layout *t,
                             const char *definition, const json_t *parts, struct ls_repair_zone *out)
 {
-    *out = (struct ls_repair_zone){0};
+    *out = (struct ls_repair_zone){};
     if (!may_depend_on_zone(t, definition) || all_have_zone(v, "UTC")) {
         return NULL;
     }
@@ -73,7 +73,7 @@ char *ls_repair_zone_choose(const struct ls_verify *v, struct ls_ctl_layout *t,
     *out = (struct ls_repair_zone){.is_local = true, .compared = json_array()};
     LS_EACH_COLUMN(c, &t->columns)
     {
-        LS_AUTO_BUF struct ls_ctl_buf sql = {0};
+        LS_AUTO_BUF struct ls_ctl_buf sql = {};
 
         if (c->is_timestamp) {
             ls_ctl_buf_sql(&sql, "CONCAT(`%s` IS NULL, IFNULL(UNIX_TIMESTAMP(`%s`), 0))", c->name,

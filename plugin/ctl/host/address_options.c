@@ -55,7 +55,7 @@ char *ls_setup_readdress(const char *text, const struct ls_address *from,
 {
     const char *bracket = is_ipv6(from->host) ? "]" : "", *rest = text;
     LS_AUTO char *port = ls_ctl_format("%s:%u", bracket, from->port);
-    struct ls_ctl_buf out = {0};
+    struct ls_ctl_buf out = {};
 
     for (const char *at; (at = find_host(text, rest, from->host)) != NULL;) {
         ls_ctl_buf_add(&out, "%.*s%s", (int)(at - rest), rest, to->host);
@@ -94,7 +94,7 @@ enum ls_ctl_exit ls_setup_readdress_check(const struct ls_address *from,
 {
     struct obstacles o = {.host = from->host,
                           .same_kind = is_ipv6(from->host) == is_ipv6(to->host)};
-    LS_AUTO_BUF struct ls_ctl_buf all = {0};
+    LS_AUTO_BUF struct ls_ctl_buf all = {};
     struct ls_error err;
     enum ls_ctl_exit code = LS_CTL_OK;
 

@@ -108,7 +108,7 @@ bool ls_local_arbitrator_keys(struct ls_arbitrator_keys *out)
 enum ls_rc ls_local_arbitrator_reload(bool *runs, struct ls_error *err)
 {
     struct ls_wait wait = ls_wait_begin(RELOAD_US, POLL_US);
-    struct ls_arbitrator_keys keys = {0};
+    struct ls_arbitrator_keys keys = {};
     bool confirms = ls_local_arbitrator_keys(&keys) && keys.member;
     uint32_t pid = keys.pid, reloads = keys.reloads;
     enum ls_rc rc = ls_file_exists(KEY_COPY) ? ls_service_run_shell(COPY_KEY, err) : LS_OK;

@@ -7,7 +7,7 @@
 
 void ls_argv_add(struct ls_argv *a, const char *fmt, ...)
 {
-    struct ls_ctl_buf word = {0};
+    struct ls_ctl_buf word = {};
     va_list args;
 
     va_start(args, fmt);

@@ -185,7 +185,7 @@ enum ls_ctl_exit ls_setup_enrol_check(const struct ls_invitation *in, const stru
 static char *mark_of(const struct ls_invitation *in)
 {
     uint8_t digest[LS_X509_DIGEST_SIZE];
-    struct ls_ctl_buf mark = {0};
+    struct ls_ctl_buf mark = {};
 
     ls_x509_digest(in->secret, sizeof(in->secret), digest);
     ls_ctl_buf_add(&mark, "invitation: ");
@@ -266,7 +266,7 @@ enum ls_rc ls_setup_enrol_learn_keys(const struct ls_enrol_answer *answer, const
                                      bool *changed, struct ls_error *err)
 {
     struct ls_key_lines lines, told;
-    LS_AUTO_BUF struct ls_ctl_buf text = {0};
+    LS_AUTO_BUF struct ls_ctl_buf text = {};
     LS_AUTO char *old = NULL;
     bool news = false;
 

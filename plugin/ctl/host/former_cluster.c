@@ -83,7 +83,7 @@ static void keep_provider_options(struct plan *p)
 {
     LS_AUTO char *all = ls_ctl_server_setting("wsrep-provider-options");
     LS_AUTO char *options = ls_setup_settings_keep_options(all);
-    LS_AUTO_BUF struct ls_ctl_buf kept = {0};
+    LS_AUTO_BUF struct ls_ctl_buf kept = {};
     struct ls_option_pair pair;
 
     for (const char *at = options, *from = at; ls_options_next_pair(&at, &pair, NULL) == LS_OK;

@@ -89,7 +89,7 @@ static void encode_base64url(char *out, const uint8_t *bytes, size_t size)
 
 char *ls_invitation_encode(const struct ls_invitation *in)
 {
-    uint8_t bytes[BYTES_MAX] = {0};
+    uint8_t bytes[BYTES_MAX] = {};
     struct ls_writer w = ls_writer_init(bytes, sizeof(bytes));
     char text[LS_BASE64_SIZE(BYTES_MAX)];
 
@@ -124,7 +124,7 @@ static size_t decode_base64url(const char *text, uint8_t out[BYTES_MAX + 2])
 
 static bool decode_fields(const char *text, struct ls_invitation *out)
 {
-    uint8_t bytes[BYTES_MAX + 2] = {0};
+    uint8_t bytes[BYTES_MAX + 2] = {};
     size_t size = decode_base64url(text, bytes);
     struct ls_reader r = ls_reader_init(bytes, size);
 
@@ -145,7 +145,7 @@ enum ls_rc ls_invitation_decode(const char *text, struct ls_invitation *out, str
     size_t size = 0;
     enum ls_rc rc = LS_OK;
 
-    *out = (struct ls_invitation){0};
+    *out = (struct ls_invitation){};
     for (const char *at = word; *at != '\0'; at++) {
         if (strchr(" \t\r\n'\"", *at) == NULL) {
             word[size++] = *at;
@@ -201,7 +201,7 @@ enum ls_rc ls_enrol_request_decode(const uint8_t *data, size_t size, struct ls_e
 {
     struct ls_reader r = ls_reader_init(data, size);
 
-    *out = (struct ls_enrol_request){0};
+    *out = (struct ls_enrol_request){};
     if (ls_get_u8(&r) != VERSION) {
         return other_version(err);
     }

@@ -31,7 +31,7 @@ struct digest {
 static struct digest key_digest(const char *file, unsigned long id)
 {
     struct digest d = {""};
-    struct ls_ctl_buf key = {0};
+    struct ls_ctl_buf key = {};
     uint8_t sum[LS_X509_DIGEST_SIZE];
 
     if (strncmp(file, ENCRYPTED_FILE, strlen(ENCRYPTED_FILE)) == 0) {
@@ -105,7 +105,7 @@ static bool describe_keys(struct ls_ctl_node *n, struct ls_ctl_buf *b, size_t si
 /* Any node may become the donor. */
 static void describe_series(struct ls_ctl_buf *b)
 {
-    LS_AUTO_BY(ls_ctl_cluster_close) struct ls_ctl_cluster c = {0};
+    LS_AUTO_BY(ls_ctl_cluster_close) struct ls_ctl_cluster c = {};
     char newest[16] = "", series[sizeof(newest)];
 
     (void)ls_ctl_cluster_open(&c);
@@ -125,7 +125,7 @@ enum ls_rc ls_setup_needs_describe(struct ls_ctl_node *n, char *out, size_t size
                                    struct ls_error *err)
 {
     bool by_rsync = strncmp(ls_ctl_variable(n, "wsrep_sst_method"), "rsync", strlen("rsync")) == 0;
-    LS_AUTO_BUF struct ls_ctl_buf b = {0};
+    LS_AUTO_BUF struct ls_ctl_buf b = {};
 
     ls_ctl_buf_add(&b, "sst=%s;page=%s;", by_rsync ? "rsync" : "mariabackup",
                    ls_ctl_variable(n, "innodb_page_size"));

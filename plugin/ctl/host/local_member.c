@@ -143,7 +143,7 @@ enum ls_rc ls_setup_local_update_ca_file(struct ls_setup_local *l, const struct 
                                          const struct ls_key_lines *more, struct ls_error *err)
 {
     uint8_t fingerprint[LS_X509_DIGEST_SIZE];
-    LS_AUTO_BUF struct ls_ctl_buf text = {0};
+    LS_AUTO_BUF struct ls_ctl_buf text = {};
     struct ls_key_lines lines;
     LS_AUTO char *old = NULL, *root = NULL;
     enum ls_rc rc = ls_setup_ca_file_read(l->dir, &old, &lines, err);

@@ -153,7 +153,7 @@ bool ls_setup_is_own_host(const char *host)
 enum ls_ctl_exit ls_setup_find_host(struct ls_setup_member *m)
 {
     char hosts[ADDRESSES_SHOWN][LS_HOST_SIZE];
-    LS_AUTO_BUF struct ls_ctl_buf list = {0};
+    LS_AUTO_BUF struct ls_ctl_buf list = {};
 
     if (m->address.host[0] != '\0') {
         return LS_CTL_OK;

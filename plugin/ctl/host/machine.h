@@ -23,19 +23,15 @@ extern const struct ls_ctl_option ls_setup_option_table[];
 
 /* Rows for the option table of a command that restarts its node. */
 #define LS_SETUP_START_OPTION                                                                      \
-    {                                                                                              \
-        "start-command", "COMMAND",                                                                \
-            "The shell command that starts the node. Default: `systemctl start`; without "         \
-            "systemd, its program in the background.",                                             \
-            .text = &ls_setup_options.start_command                                                \
-    }
+    {"start-command", "COMMAND",                                                                   \
+     "The shell command that starts the node. Default: `systemctl start`; without "                \
+     "systemd, its program in the background.",                                                    \
+     .text = &ls_setup_options.start_command}
 #define LS_SETUP_STOP_OPTION                                                                       \
-    {                                                                                              \
-        "stop-command", "COMMAND",                                                                 \
-            "The shell command that stops the server. Default: `systemctl stop`; without "         \
-            "systemd, SIGTERM.",                                                                   \
-            .text = &ls_setup_options.stop_command                                                 \
-    }
+    {"stop-command", "COMMAND",                                                                    \
+     "The shell command that stops the server. Default: `systemctl stop`; without "                \
+     "systemd, SIGTERM.",                                                                          \
+     .text = &ls_setup_options.stop_command}
 
 /* A node or arbitrator of a cluster. */
 struct ls_setup_member {

@@ -178,7 +178,7 @@ static enum ls_rc read_files(struct files *f, const char *datadir, struct ls_err
 {
     LS_AUTO char *state = ls_ctl_state_dir(datadir), *dir = ls_ctl_log_dir(datadir);
     struct ls_saved_state *saved = NULL;
-    LS_AUTO_BY(ls_file_list_free) struct ls_file_list list = {0};
+    LS_AUTO_BY(ls_file_list_free) struct ls_file_list list = {};
     enum ls_rc identity, rc = ls_file_list_dir(datadir, "", ".dat", &list, err);
 
     rc = rc != LS_OK ? rc : ls_saved_state_open(state, &saved, &f->saved, err);

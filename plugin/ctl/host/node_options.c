@@ -91,7 +91,7 @@ static enum ls_rc find(struct found *f, struct ls_error *err)
 
 enum ls_rc ls_setup_settings_read(struct ls_setup_settings *out, struct ls_error *err)
 {
-    LS_AUTO_BY(free_found) struct found f = {0};
+    LS_AUTO_BY(free_found) struct found f = {};
     enum ls_rc rc = ls_file_exists(ls_setup_settings_path()) ? find(&f, err) : LS_OK;
 
     *out = f.settings;
@@ -121,7 +121,7 @@ void ls_setup_settings_add_heading(struct ls_ctl_buf *b)
 
 char *ls_setup_settings_keep_options(const char *options)
 {
-    struct ls_ctl_buf kept = {0};
+    struct ls_ctl_buf kept = {};
     struct ls_option_pair pair;
 
     ls_ctl_buf_add(&kept, "%s", "");
@@ -145,7 +145,7 @@ static char *provider_options(const char *own)
 {
     LS_AUTO char *others = ls_ctl_server_setting("wsrep-provider-options");
     LS_AUTO char *kept = ls_setup_settings_keep_options(others);
-    struct ls_ctl_buf all = {0};
+    struct ls_ctl_buf all = {};
 
     ls_ctl_buf_add(&all, "%s", kept);
     if (ls_setup_options.replica) {
@@ -251,7 +251,7 @@ static void add_single_server(struct ls_ctl_buf *b)
 char *ls_setup_settings_text(const struct ls_setup_member *m, const char *peers, bool bootstraps)
 {
     LS_AUTO char *url = ls_ctl_format("gcomm://%s", peers);
-    struct ls_ctl_buf b = {0};
+    struct ls_ctl_buf b = {};
 
     ls_setup_settings_add_heading(&b);
     ls_ctl_buf_add(&b, LS_SETUP_SCRIPT_GROUP LINE, "ssl-mode", "DISABLED");
@@ -313,7 +313,7 @@ static char *edit_line(const struct ls_option_line *l, void *ctx)
 
 enum ls_rc ls_setup_settings_end_bootstrap(struct ls_error *err)
 {
-    LS_AUTO_BY(free_found) struct found f = {0};
+    LS_AUTO_BY(free_found) struct found f = {};
     enum ls_rc rc = find(&f, err);
 
     f.ends_bootstrap = true;
@@ -363,7 +363,7 @@ static enum ls_rc add_url(struct ls_ctl_buf *peers, const char *text, struct ls_
 
 enum ls_rc ls_setup_peers_add_listed(struct ls_ctl_buf *peers, struct ls_error *err)
 {
-    LS_AUTO_BY(free_found) struct found f = {0};
+    LS_AUTO_BY(free_found) struct found f = {};
 
     LS_TRY(find(&f, err));
     return add_url(peers, f.cluster_address, err);
@@ -372,8 +372,8 @@ enum ls_rc ls_setup_peers_add_listed(struct ls_ctl_buf *peers, struct ls_error *
 enum ls_rc ls_setup_settings_add_peers(const char *peers, bool *changed, struct ls_error *err)
 {
     LS_AUTO char *more = ls_ctl_format("gcomm://%s", peers);
-    LS_AUTO_BUF struct ls_ctl_buf all = {0};
-    LS_AUTO_BY(free_found) struct found f = {0};
+    LS_AUTO_BUF struct ls_ctl_buf all = {};
+    LS_AUTO_BY(free_found) struct found f = {};
     enum ls_rc rc = find(&f, err);
 
     rc = rc != LS_OK ? rc : add_url(&all, f.cluster_address, err);

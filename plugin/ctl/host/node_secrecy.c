@@ -44,7 +44,7 @@ void ls_setup_secrecy_add_certificate(struct ls_ctl_buf *b)
 static uint16_t own_sst_port(void)
 {
     LS_AUTO char *own = ls_ctl_server_setting("wsrep-sst-receive-address");
-    struct ls_address given = {0};
+    struct ls_address given = {};
 
     if (own != NULL) {
         (void)ls_address_parse_setting(own, 0, &given, NULL);
@@ -99,7 +99,7 @@ const char *ls_setup_secrecy_log_option(void)
 
 enum ls_rc ls_setup_secrecy_make_log_key(const char *path, const char *owner, struct ls_error *err)
 {
-    LS_AUTO_BUF struct ls_ctl_buf text = {0};
+    LS_AUTO_BUF struct ls_ctl_buf text = {};
     uint8_t key[LS_CIPHER_KEY_BYTES];
 
     if (ls_file_exists(path)) {

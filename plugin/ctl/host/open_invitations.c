@@ -111,7 +111,7 @@ void ls_ledger_remove(const struct ls_invitation *in)
 
 enum ls_rc ls_ledger_sweep(bool all, size_t *open, struct ls_error *err)
 {
-    LS_AUTO_BY(ls_file_list_free) struct ls_file_list list = {0};
+    LS_AUTO_BY(ls_file_list_free) struct ls_file_list list = {};
     enum ls_rc rc = ls_file_list_dir(LS_LEDGER_DIR, "", ".open", &list, err);
 
     *open = 0;

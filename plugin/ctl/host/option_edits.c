@@ -66,7 +66,7 @@ void ls_option_add_value(struct ls_ctl_buf *out, const char *value)
 enum ls_rc ls_option_file_rewrite(const char *path, ls_option_line_fn *fn, void *ctx,
                                   struct ls_error *err)
 {
-    LS_AUTO_BUF struct ls_ctl_buf out = {0};
+    LS_AUTO_BUF struct ls_ctl_buf out = {};
     LS_AUTO char *text = NULL;
     bool changed = false;
     size_t size;
@@ -106,7 +106,7 @@ static char *apply_to_line(const struct ls_option_line *l, void *ctx)
     const struct ls_option_edit *edit = find_edit(edits, l->path, l->number);
     const char *missing_end = l->ending[0] == '\0' ? "\n" : "";
     size_t key = strcspn(l->text, "=");
-    struct ls_ctl_buf out = {0};
+    struct ls_ctl_buf out = {};
 
     if (edit == NULL) {
         return NULL;
@@ -151,5 +151,5 @@ void ls_option_edits_free(struct ls_option_edits *edits)
         free(edits->items[i].value);
     }
     free(edits->items);
-    *edits = (struct ls_option_edits){0};
+    *edits = (struct ls_option_edits){};
 }

@@ -58,7 +58,7 @@ static void look_for_conflict(const struct ls_ctl_setting *s, void *ctx)
 
 bool ls_setup_effect_is_node(void)
 {
-    struct conflicts c = {0};
+    struct conflicts c = {};
 
     (void)ls_ctl_option_files_read(look_for_conflict, &c, NULL);
     bool is_node = c.node != NULL;
@@ -77,7 +77,7 @@ static char *own_dir(void)
 
 enum ls_ctl_exit ls_setup_effect_check_others(bool is_node)
 {
-    struct conflicts c = {0};
+    struct conflicts c = {};
     enum ls_ctl_exit code = LS_CTL_OK;
     struct ls_error err;
     LS_AUTO char *dir = own_dir();
@@ -214,7 +214,7 @@ static void blame(const struct ls_ctl_setting *s, void *ctx)
 
 static char *with_suffix(const char *text)
 {
-    struct ls_ctl_buf copy = {0};
+    struct ls_ctl_buf copy = {};
 
     for (size_t size; *text != '\0'; text += size + (text[size] == '\n')) {
         size = strcspn(text, "\n");

@@ -4,8 +4,6 @@
 #ifndef LS_CTL_HOST_OPTION_PLACE_H
 #define LS_CTL_HOST_OPTION_PLACE_H
 
-#include <stdbool.h>
-
 /* The first call asks the server, and must not run beside another. */
 const char *ls_setup_settings_path(void);
 /* The server's first default file, if none of them includes a directory; otherwise NULL. */

@@ -21,7 +21,7 @@ const char *ls_page_token_path(const struct ls_ctl_node *n)
 enum ls_rc ls_page_token_store(const char *path, const char *token, struct ls_error *err)
 {
     LS_AUTO char *user = ls_local_server_user();
-    LS_AUTO_BUF struct ls_ctl_buf line = {0};
+    LS_AUTO_BUF struct ls_ctl_buf line = {};
     uint8_t bytes[RANDOM_BYTES];
 
     LS_TRY(token == NULL ? ls_x509_random(bytes, sizeof(bytes), err) : LS_OK);

@@ -31,7 +31,7 @@ struct search {
 /* The text of wsrep_provider_options without the options that only Lockstep has, for free(). */
 static char *strip_own_options(const char *options)
 {
-    struct ls_ctl_buf kept = {0};
+    struct ls_ctl_buf kept = {};
     struct ls_option_pair pair;
 
     ls_ctl_buf_add(&kept, "%s", "");
@@ -81,7 +81,7 @@ static void place_plugin(struct search *search, const struct ls_ctl_setting *s)
 /* For free(). The server takes both ';' and ':' for separators. */
 static char *other_plugins(const char *list)
 {
-    struct ls_ctl_buf kept = {0};
+    struct ls_ctl_buf kept = {};
 
     ls_ctl_buf_add(&kept, "%s", "");
     for (size_t size; *list != '\0'; list += size + (list[size] != '\0')) {

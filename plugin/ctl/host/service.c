@@ -258,7 +258,7 @@ static enum ls_rc launch_server(struct ls_setup_start *s, bool as_node, struct l
 {
     LS_AUTO char *user = ls_local_server_user(), *option = ls_ctl_format("--user=%s", user);
     LS_AUTO char *datadir = ls_ctl_default_datadir();
-    LS_AUTO_BY(ls_argv_free) struct ls_argv argv = {0};
+    LS_AUTO_BY(ls_argv_free) struct ls_argv argv = {};
 
     ls_argv_add_all(&argv, (const char *[]){"mariadbd", option, NULL});
     if (as_node) {
@@ -277,7 +277,7 @@ static enum ls_rc start_server(struct ls_ctl_node *n, bool as_node, struct ls_er
 {
     int64_t now = ls_clock_us();
     struct watch w = {now, now, now, as_node};
-    struct ls_setup_start s = {0};
+    struct ls_setup_start s = {};
     enum ls_rc rc = LS_OK;
 
     if (!ls_local_server_runs()) {

@@ -8,7 +8,7 @@ enum ls_rc ls_temp_server_start(struct ls_temp_server *s, struct ls_child_plan p
                                 const char *option_file, const char *const *options,
                                 struct ls_error *err)
 {
-    LS_AUTO_BY(ls_argv_free) struct ls_argv a = {0};
+    LS_AUTO_BY(ls_argv_free) struct ls_argv a = {};
 
     ls_argv_add_all(&a, plan.argv);
     ls_argv_add(&a, "--defaults-file=%s", option_file);

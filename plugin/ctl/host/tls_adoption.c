@@ -70,7 +70,7 @@ enum ls_ctl_exit ls_adopt_tls_read(const char *options, const char *root, const 
     int64_t end_s = INT64_MAX;
     struct ls_error err;
 
-    *out = (struct ls_adopt_tls){0};
+    *out = (struct ls_adopt_tls){};
     if (!on) {
         return LS_CTL_OK;
     }
@@ -113,7 +113,7 @@ void ls_adopt_tls_free(struct ls_adopt_tls *t)
     free(t->cert);
     free(t->ca);
     free(t->password_file);
-    *t = (struct ls_adopt_tls){0};
+    *t = (struct ls_adopt_tls){};
 }
 
 void ls_adopt_tls_show_before(const struct ls_adopt_tls *t, const char *dir)
@@ -135,7 +135,7 @@ void ls_adopt_tls_show_after(const struct ls_adopt_tls *t)
 enum ls_rc ls_adopt_tls_write(const struct ls_adopt_tls *t, const struct ls_setup_member *m,
                               const char *dir, const char *owner, struct ls_error *err)
 {
-    struct ls_setup_ca ca = {0};
+    struct ls_setup_ca ca = {};
     enum ls_rc rc;
 
     if (t->key != NULL) {
@@ -162,7 +162,7 @@ char *ls_adopt_tls_options(const struct ls_adopt_tls *t, bool alone)
 bool ls_adopt_tls_is_foreign(const char *dir)
 {
     LS_AUTO char *cert = ls_ctl_tls_read(dir, LS_TLS_CERT, NULL);
-    LS_AUTO_BY(ls_setup_ca_free) struct ls_setup_ca ca = {0};
+    LS_AUTO_BY(ls_setup_ca_free) struct ls_setup_ca ca = {};
     struct ls_error err;
     bool own = ls_setup_ca_open(dir, &ca, &err) == LS_OK && cert != NULL &&
                ls_setup_ca_has_issued(&ca, cert);
@@ -212,7 +212,7 @@ void ls_adopt_tls_tidy(const struct ls_setup_local *l)
 char *ls_adopt_tls_remaining(const struct ls_ctl_node *n)
 {
     LS_AUTO_MEMBERS nodes = ls_ctl_expected(n);
-    struct ls_ctl_buf names = {0};
+    struct ls_ctl_buf names = {};
 
     ls_ctl_buf_add(&names, "%s", "");
     LS_EACH_MEMBER (node, &nodes) {

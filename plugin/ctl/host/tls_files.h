@@ -4,7 +4,6 @@
 
 #include "wsrep/base/error.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #define LS_TLS_CA "ca.pem" /* in both */

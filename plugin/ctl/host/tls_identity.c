@@ -41,7 +41,7 @@ static void forget_chain(struct ls_setup_ca *ca)
 static enum ls_rc take_chain(struct ls_setup_ca *ca, const char *text, struct ls_error *err)
 {
     struct ls_x509_list certs = ls_x509_split(text);
-    struct ls_ctl_buf chain = {0};
+    struct ls_ctl_buf chain = {};
 
     forget_chain(ca);
     for (size_t i = 0; i < certs.count; i++) {
@@ -65,7 +65,7 @@ enum ls_rc ls_setup_ca_read(struct ls_setup_ca *out, struct ls_error *err)
 {
     LS_AUTO char *text = NULL;
 
-    *out = (struct ls_setup_ca){0};
+    *out = (struct ls_setup_ca){};
     enum ls_rc rc = read_if_there(LS_TLS_CA_KEY, &out->key, err);
 
     rc = rc != LS_OK ? rc : read_if_there(LS_TLS_CA, &text, err);
@@ -114,7 +114,7 @@ void ls_setup_ca_free(struct ls_setup_ca *ca)
 {
     forget_chain(ca);
     free(ca->key);
-    *ca = (struct ls_setup_ca){0};
+    *ca = (struct ls_setup_ca){};
 }
 
 bool ls_setup_ca_has_root(const struct ls_setup_ca *ca,
@@ -201,7 +201,7 @@ enum ls_rc ls_setup_ca_adopt(struct ls_setup_ca *ca, const char *chain,
                              const uint8_t fingerprint[LS_X509_DIGEST_SIZE], struct ls_error *err)
 {
     uint8_t found[LS_X509_DIGEST_SIZE];
-    LS_AUTO_BY(ls_setup_ca_free) struct ls_setup_ca offered = {0};
+    LS_AUTO_BY(ls_setup_ca_free) struct ls_setup_ca offered = {};
     int64_t end_s = INT64_MAX;
     LS_AUTO char *root = NULL;
     enum ls_rc rc = ls_x509_root(chain, &root, found, err);
@@ -220,7 +220,7 @@ enum ls_rc ls_setup_ca_adopt(struct ls_setup_ca *ca, const char *chain,
 enum ls_rc ls_setup_ca_renew(struct ls_setup_ca *ca, struct ls_error *err)
 {
     struct ls_x509_list certs = ls_x509_split(ca->chain);
-    LS_AUTO_BUF struct ls_ctl_buf chain = {0};
+    LS_AUTO_BUF struct ls_ctl_buf chain = {};
     struct ls_x509_info info;
     LS_AUTO char *root = NULL;
     enum ls_rc rc = ls_x509_describe(ca->chain, &info, err);
@@ -267,7 +267,7 @@ static enum ls_rc add_former(struct ls_ctl_buf *out, const struct ls_setup_ca *o
 
 enum ls_rc ls_setup_ca_prepare_next(const struct ls_setup_ca *old, struct ls_error *err)
 {
-    LS_AUTO_BUF struct ls_ctl_buf text = {0};
+    LS_AUTO_BUF struct ls_ctl_buf text = {};
     LS_AUTO char *name = new_ca_name(), *key = NULL, *root = NULL;
     enum ls_rc rc = ls_x509_new_key(&key, err);
 
@@ -381,7 +381,7 @@ void ls_setup_add_key_lines(struct ls_ctl_buf *out, const struct ls_key_lines *l
 static enum ls_rc put_ca_file(const struct ls_setup_ca *ca, const char *dir, const char *root,
                               struct ls_error *err)
 {
-    LS_AUTO_BUF struct ls_ctl_buf text = {0};
+    LS_AUTO_BUF struct ls_ctl_buf text = {};
     struct ls_key_lines lines;
 
     (void)ls_key_lines_parse(ca->text, &lines);
@@ -462,7 +462,7 @@ enum ls_rc ls_setup_tls_replace(const struct ls_setup_ca *ca, const char *dir, c
 {
     LS_AUTO char *old_key = ls_ctl_tls_read(dir, LS_TLS_KEY, err), *key = NULL, *cert = NULL;
     LS_AUTO char *old = old_key != NULL ? ls_ctl_tls_read(dir, LS_TLS_CERT, err) : NULL;
-    struct ls_x509_info info = {0};
+    struct ls_x509_info info = {};
     enum ls_rc rc = old != NULL ? ls_x509_describe(old, &info, err) : err->code;
     const char *name = info.name[0] != '\0' ? info.name : "node";
 

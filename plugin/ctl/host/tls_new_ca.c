@@ -63,8 +63,8 @@ static enum ls_ctl_exit announce(struct ls_setup_local *l, const struct ls_setup
     struct ls_error err;
 
     more->next = next->id;
-    enum ls_rc rc = ls_setup_local_update_ca_file(l, &(struct ls_setup_ca){0}, more, &err);
-    more->next = (struct ls_key_id){0};
+    enum ls_rc rc = ls_setup_local_update_ca_file(l, &(struct ls_setup_ca){}, more, &err);
+    more->next = (struct ls_key_id){};
     return rc != LS_OK ? ls_setup_failed(&err) : await_record(l, next, NULL);
 }
 
@@ -124,7 +124,7 @@ static enum ls_ctl_exit retire(struct ls_setup_local *l, const struct ls_setup_c
 enum ls_ctl_exit ls_setup_finish_replacing_ca(struct ls_setup_local *l)
 {
     LS_AUTO struct ls_key_lines *more = ls_alloc(sizeof(*more));
-    LS_AUTO_BY(ls_setup_ca_free) struct ls_setup_ca next = {0};
+    LS_AUTO_BY(ls_setup_ca_free) struct ls_setup_ca next = {};
     struct ls_error err;
     enum ls_ctl_exit code =
         ls_setup_ca_read_next(&next, &err) == LS_OK ? LS_CTL_OK : ls_setup_failed(&err);
@@ -172,7 +172,7 @@ static enum ls_ctl_exit check(const struct ls_setup_local *l, struct ls_setup_ca
 
 static enum ls_ctl_exit replace(struct ls_setup_local *l, bool ask, bool *replaced)
 {
-    LS_AUTO_BY(ls_setup_ca_free) struct ls_setup_ca old = {0};
+    LS_AUTO_BY(ls_setup_ca_free) struct ls_setup_ca old = {};
     struct ls_error err;
     bool begun = ls_setup_is_replacing_ca();
     enum ls_ctl_exit code = begun ? LS_CTL_OK : check(l, &old);

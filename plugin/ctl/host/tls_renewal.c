@@ -47,7 +47,7 @@ static enum ls_rc check_due(const char *dir, const struct ls_setup_ca *ca, bool 
 static enum ls_rc renew_files(struct ls_setup_local *l, bool only_if_due, bool *renewed,
                               struct ls_x509_info *info, struct ls_error *err)
 {
-    LS_AUTO_BY(ls_setup_ca_free) struct ls_setup_ca ca = {0};
+    LS_AUTO_BY(ls_setup_ca_free) struct ls_setup_ca ca = {};
     enum ls_rc rc = ls_setup_ca_open(l->dir, &ca, err);
 
     if (rc == LS_OK && l->trust.current) {
@@ -71,7 +71,7 @@ static enum ls_rc renew_files(struct ls_setup_local *l, bool only_if_due, bool *
 static enum ls_ctl_exit renew(struct ls_setup_local *l, bool only_if_due, json_t **result)
 {
     const char *what = l->server != NULL ? "server" : "arbitrator";
-    struct ls_x509_info info = {0};
+    struct ls_x509_info info = {};
     struct ls_error err;
     bool renewed, loaded;
     enum ls_rc rc = renew_files(l, only_if_due, &renewed, &info, &err);

@@ -20,7 +20,7 @@ static json_t *key_row(const struct ls_ctl_node *n, unsigned number)
 
 static struct ls_key_id key_in(const char *text)
 {
-    struct ls_key_id key = {0};
+    struct ls_key_id key = {};
 
     (void)ls_key_id_parse(text, text != NULL ? strlen(text) : 0, &key);
     return key;
@@ -28,7 +28,7 @@ static struct ls_key_id key_in(const char *text)
 
 struct ls_key_id ls_tls_trust_key_of(const struct ls_ctl_node *n, const char *uuid)
 {
-    struct ls_key_id key = {0};
+    struct ls_key_id key = {};
     json_t *row;
 
     for (unsigned i = 0; (row = key_row(n, i)) != NULL; i++) {

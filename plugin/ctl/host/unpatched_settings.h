@@ -4,8 +4,6 @@
 
 #include "plugin/ctl/cli/text.h"
 
-#include <stdbool.h>
-
 /* Whether a server of this version or series may run without patches. `option` is its
  * server.patches, or NULL. What test-server admits does not count: an update of the server ends it.
  */

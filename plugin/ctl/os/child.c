@@ -22,7 +22,7 @@ static enum ls_rc start(const struct ls_child_plan *plan, int pipe_fd, const cha
 {
     const char *const *argv = plan->argv, *output = plan->output;
     bool changes_user = plan->owner_of != NULL && geteuid() == 0;
-    struct stat owner = {0};
+    struct stat owner = {};
 
     if (changes_user && stat(plan->owner_of, &owner) != 0) {
         return ls_error_errno(err, errno, "cannot read %s", plan->owner_of);

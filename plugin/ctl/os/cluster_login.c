@@ -34,7 +34,7 @@ struct tls_session {
     const SSL *ssl;
 };
 
-static _Thread_local struct {
+static thread_local struct {
     const char *ca_file, *plugins; /* NULL: this login is not verified here */
     bool is_verified;
     struct ls_error refusal;

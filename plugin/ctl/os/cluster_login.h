@@ -7,7 +7,6 @@
 #include "wsrep/base/error.h"
 
 #include <mysql.h>
-#include <stdbool.h>
 
 /* Call it last before mysql_real_connect(), on that thread. Until the server is verified, only the
  * user's name is sent. Then the client plugins of this list may answer; NULL: all. Both texts must

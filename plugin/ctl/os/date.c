@@ -12,7 +12,7 @@ static struct ls_date date_of(const struct tm *t)
 
 struct ls_date ls_date_local(int64_t unix_s)
 {
-    struct tm t = {0};
+    struct tm t = {};
 
     localtime_r(&(time_t){unix_s}, &t);
     return date_of(&t);
@@ -20,7 +20,7 @@ struct ls_date ls_date_local(int64_t unix_s)
 
 struct ls_date ls_date_utc(int64_t unix_s)
 {
-    struct tm t = {0};
+    struct tm t = {};
 
     gmtime_r(&(time_t){unix_s}, &t);
     return date_of(&t);

@@ -2,7 +2,6 @@
 #ifndef LS_CTL_OS_DATE_H
 #define LS_CTL_OS_DATE_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 struct ls_date {

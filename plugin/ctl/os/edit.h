@@ -4,7 +4,6 @@
 
 #include "wsrep/base/error.h"
 
-#include <stdbool.h>
 #include <stddef.h>
 
 /* Replaces the content of a regular file atomically and durably, and keeps its owner, mode, ACL

@@ -4,7 +4,6 @@
 
 #include "wsrep/base/error.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* A file system's own directory, at the top of a tree. It counts as empty if it cannot be read. */

@@ -5,7 +5,6 @@
 #include "wsrep/base/error.h"
 #include "wsrep/os/address.h"
 
-#include <stdbool.h>
 #include <stddef.h>
 
 bool ls_host_is_root(void);

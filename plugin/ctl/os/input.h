@@ -4,7 +4,6 @@
 
 #include "wsrep/base/error.h"
 
-#include <stdbool.h>
 #include <stddef.h>
 
 /* As ls_file_read_small(), but path may also be a pipe or /dev/null. */

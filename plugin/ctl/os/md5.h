@@ -2,7 +2,6 @@
 #ifndef LS_CTL_OS_MD5_H
 #define LS_CTL_OS_MD5_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #define LS_MD5_BASE64_SIZE 25

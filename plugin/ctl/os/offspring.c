@@ -43,7 +43,7 @@ static long long read_field(long pid, int field)
 
 static bool kill_once(int session)
 {
-    struct ls_file_list all = {0};
+    struct ls_file_list all = {};
     bool found = false;
 
     (void)ls_file_list_dir("/proc", "", "", &all, NULL);

@@ -2,7 +2,6 @@
 #ifndef LS_CTL_OS_TERMINAL_H
 #define LS_CTL_OS_TERMINAL_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <stdio.h>

@@ -74,7 +74,7 @@ static STACK_OF(X509) * read_certs(const char *pem)
 {
     STACK_OF(X509) *certs = sk_X509_new_null();
     BIO *bio = BIO_new_mem_buf(pem, -1);
-    struct password none = {0};
+    struct password none = {};
     X509 *cert;
 
     while (bio != NULL && (cert = PEM_read_bio_X509(bio, NULL, give_password, &none)) != NULL) {
@@ -132,7 +132,7 @@ enum ls_rc ls_x509_public_key(const char *key, char **public_key, struct ls_erro
 
 static enum ls_rc read_public_key(const char *pem, EVP_PKEY **key, struct ls_error *err)
 {
-    struct password none = {0};
+    struct password none = {};
     BIO *bio = BIO_new_mem_buf(pem, -1);
 
     *key = bio != NULL ? PEM_read_bio_PUBKEY(bio, NULL, give_password, &none) : NULL;
@@ -143,7 +143,7 @@ static enum ls_rc read_public_key(const char *pem, EVP_PKEY **key, struct ls_err
 
 static bool add_extension(X509 *cert, X509 *issuer, int nid, const char *value)
 {
-    X509V3_CTX ctx = {0};
+    X509V3_CTX ctx = {};
 
     X509V3_set_ctx(&ctx, issuer, cert, NULL, NULL, 0);
     X509_EXTENSION *extension = X509V3_EXT_conf_nid(NULL, &ctx, nid, value);
@@ -318,7 +318,7 @@ enum ls_rc ls_x509_describe(const char *cert, struct ls_x509_info *out, struct l
 {
     STACK_OF(X509) *certs = read_certs(cert);
 
-    *out = (struct ls_x509_info){0};
+    *out = (struct ls_x509_info){};
     if (certs == NULL) {
         return no_certificate(err, "certificate");
     }
@@ -489,7 +489,7 @@ void ls_x509_list_free(struct ls_x509_list *list)
         free(list->items[i].pem);
     }
     free(list->items);
-    *list = (struct ls_x509_list){0};
+    *list = (struct ls_x509_list){};
 }
 
 /* It fails only without memory, and no digest may then stand in for the right one. */

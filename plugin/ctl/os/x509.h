@@ -6,7 +6,6 @@
 #include "wsrep/base/error.h"
 #include "wsrep/base/key_id.h"
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -42,7 +42,7 @@ static const struct ls_table_column *find_column(const struct keyless *t, const 
 
 static bool partitions_by(const struct keyless *t, const struct ls_table_column *column)
 {
-    LS_AUTO_BUF struct ls_ctl_buf quoted = {0};
+    LS_AUTO_BUF struct ls_ctl_buf quoted = {};
 
     ls_ctl_buf_sql(&quoted, "`%s`", column->name);
     return strcasestr(ls_ctl_json_get(t->facts, "partitioning"), quoted.text) != NULL;
@@ -50,7 +50,7 @@ static bool partitions_by(const struct keyless *t, const struct ls_table_column 
 
 static LS_CTL_PRINTF(2, 3) void add_alter(struct keyless *t, const char *fmt, ...)
 {
-    LS_AUTO_BUF struct ls_ctl_buf b = {0};
+    LS_AUTO_BUF struct ls_ctl_buf b = {};
     va_list args;
 
     va_start(args, fmt);
@@ -78,7 +78,7 @@ static void add_exact_value(struct ls_ctl_buf *b, const struct ls_table_column *
 
 static void add_numbering(struct keyless *t, const char *id)
 {
-    LS_AUTO_BUF struct ls_ctl_buf values = {0};
+    LS_AUTO_BUF struct ls_ctl_buf values = {};
 
     LS_EACH_COLUMN(column, &t->columns)
     {
@@ -105,7 +105,7 @@ static void add_numbering(struct keyless *t, const char *id)
 static void add_statements(struct keyless *t, const char *id)
 {
     const struct ls_table_column *auto_increment = NULL;
-    LS_AUTO_BUF struct ls_ctl_buf key = {0};
+    LS_AUTO_BUF struct ls_ctl_buf key = {};
 
     LS_EACH_COLUMN(column, &t->columns)
     {
@@ -202,7 +202,7 @@ static enum ls_ctl_exit print_statements(struct keyless *t)
                                           "wsrep_OSU_method = TOI, auto_increment_increment = 1, "
                                           "auto_increment_offset = 1");
     LS_EACH_JSON (item, t->clauses) {
-        LS_AUTO_BUF struct ls_ctl_buf b = {0};
+        LS_AUTO_BUF struct ls_ctl_buf b = {};
         ls_ctl_buf_sql(&b, "ALTER TABLE `%s`.`%s` %s", t->db, t->name, json_string_value(item));
         json_array_append_new(statements, ls_ctl_json_text(b.text));
     }

@@ -72,7 +72,7 @@ static json_t *report_names(struct ls_doctor *d, json_t *names, enum ls_doctor_s
                             const char *fix, const char *kind, const char *what, const char *effect)
 {
     const size_t count = json_array_size(names);
-    LS_AUTO_BUF struct ls_ctl_buf shown = {0};
+    LS_AUTO_BUF struct ls_ctl_buf shown = {};
     json_t *finding = NULL;
 
     for (size_t i = 0; i < count && i < NAMES_SHOWN; i++) {
@@ -340,6 +340,6 @@ json_t *ls_doctor_schema_findings(const struct ls_ctl_cluster *c, enum ls_ctl_pr
     struct ls_doctor d = {
         .cluster = c, .timeout_us = TIMEOUT_US, .findings = json_array(), .target = target};
 
-    ls_doctor_run(&d, ls_doctor_tables_checks, &(struct ls_ctl_list){0});
+    ls_doctor_run(&d, ls_doctor_tables_checks, &(struct ls_ctl_list){});
     return d.findings;
 }

@@ -100,7 +100,7 @@ void ls_ctl_layout_free(struct ls_ctl_layout *t)
     free(t->index);
     free(t->db);
     free(t->name);
-    *t = (struct ls_ctl_layout){0};
+    *t = (struct ls_ctl_layout){};
 }
 
 struct ls_ctl_layout ls_ctl_layout_fine(const struct ls_ctl_layout *t)
@@ -188,7 +188,7 @@ void ls_ctl_key_select(struct ls_ctl_buf *sql, const struct ls_ctl_layout *t)
 
 void ls_ctl_bound_take(const struct ls_ctl_layout *t, MYSQL_ROW row, struct ls_ctl_bound *b)
 {
-    LS_AUTO_BUF struct ls_ctl_buf text = {0};
+    LS_AUTO_BUF struct ls_ctl_buf text = {};
     bool several = t->key_count > 1;
 
     b->count = t->key_count;
@@ -206,9 +206,9 @@ bool ls_ctl_chunk_end(struct ls_ctl_node *n, const struct ls_ctl_layout *t,
                       const struct ls_ctl_bound *after, const struct ls_ctl_bound *through,
                       int64_t rows, struct ls_ctl_bound *end)
 {
-    LS_AUTO_BUF struct ls_ctl_buf sql = {0};
+    LS_AUTO_BUF struct ls_ctl_buf sql = {};
 
-    *end = (struct ls_ctl_bound){0};
+    *end = (struct ls_ctl_bound){};
     if (t->key_count == 0) {
         return true;
     }
@@ -245,14 +245,14 @@ void ls_ctl_bound_free(struct ls_ctl_bound *b)
     }
     free(b->literals);
     free(b->text);
-    *b = (struct ls_ctl_bound){0};
+    *b = (struct ls_ctl_bound){};
 }
 
 void ls_ctl_bound_move(struct ls_ctl_bound *to, struct ls_ctl_bound *from)
 {
     ls_ctl_bound_free(to);
     *to = *from;
-    *from = (struct ls_ctl_bound){0};
+    *from = (struct ls_ctl_bound){};
 }
 
 /* ---- ranges ---- */
@@ -385,7 +385,7 @@ bool ls_ctl_chunk_sum(struct ls_ctl_node *n, const struct ls_ctl_layout *t,
                       const struct ls_ctl_bound *after, const struct ls_ctl_bound *through,
                       struct ls_ctl_sum *sum)
 {
-    LS_AUTO_BUF struct ls_ctl_buf images = {0}, sql = {0};
+    LS_AUTO_BUF struct ls_ctl_buf images = {}, sql = {};
 
     ls_ctl_row_images(&images, t);
     ls_ctl_buf_add(&sql,

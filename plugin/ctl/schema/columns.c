@@ -67,7 +67,7 @@ void ls_columns_free(struct ls_columns *c)
 {
     free(c->at);
     json_decref(c->rows);
-    *c = (struct ls_columns){0};
+    *c = (struct ls_columns){};
 }
 
 void ls_columns_add_implicit_period(struct ls_columns *c)

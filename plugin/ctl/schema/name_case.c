@@ -48,7 +48,7 @@ void ls_name_case_free(struct ls_ctl_list *folded)
         free((void *)(uintptr_t)folded->items[i]);
     }
     free(folded->items);
-    *folded = (struct ls_ctl_list){0};
+    *folded = (struct ls_ctl_list){};
 }
 
 bool ls_name_case_may_differ(const struct ls_ctl_list *patterns)

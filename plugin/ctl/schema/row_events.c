@@ -198,7 +198,7 @@ static bool make_map(struct ls_ctl_node *n, const struct ls_ctl_layout *table,
                      struct ls_repair_shape *s)
 {
     size_t count = s->columns.count;
-    LS_AUTO_BUF struct ls_ctl_buf meta = {0};
+    LS_AUTO_BUF struct ls_ctl_buf meta = {};
     bool known = true;
 
     begin_event(&s->map, LS_EVENT_TABLE_MAP, MAP_HAS_TRIGGERS);
@@ -255,7 +255,7 @@ void ls_repair_shape_free(struct ls_repair_shape *s)
     ls_ctl_buf_free(&s->map);
     ls_ctl_buf_free(&s->select);
     free(s->read);
-    *s = (struct ls_repair_shape){0};
+    *s = (struct ls_repair_shape){};
 }
 
 /* ---- rows ---- */
@@ -263,7 +263,7 @@ void ls_repair_shape_free(struct ls_repair_shape *s)
 static bool add_value(struct ls_ctl_buf *b, const struct ls_column *c, const char *value,
                       size_t size)
 {
-    uint8_t fixed[LS_VALUE_FIXED_MAX] = {0};
+    uint8_t fixed[LS_VALUE_FIXED_MAX] = {};
     /* A first byte of 0 says that the value is not compressed. */
     bool has_header =
         size > 0 && (c->type == LS_TYPE_BLOB_COMPRESSED || c->type == LS_TYPE_VARCHAR_COMPRESSED);
@@ -283,7 +283,7 @@ static bool add_value(struct ls_ctl_buf *b, const struct ls_column *c, const cha
 struct ls_ctl_buf *ls_repair_pieces_add(struct ls_repair_pieces *p)
 {
     p->at = ls_resize_array(p->at, p->count + 1, sizeof(*p->at));
-    p->at[p->count] = (struct ls_ctl_buf){0};
+    p->at[p->count] = (struct ls_ctl_buf){};
     return &p->at[p->count++];
 }
 
@@ -293,7 +293,7 @@ void ls_repair_pieces_free(struct ls_repair_pieces *p)
         ls_ctl_buf_free(&p->at[i]);
     }
     free(p->at);
-    *p = (struct ls_repair_pieces){0};
+    *p = (struct ls_repair_pieces){};
 }
 
 /* A large row gets a piece of its own, since it can fill a packet. */
@@ -318,7 +318,7 @@ bool ls_repair_add_image(struct ls_repair_pieces *images, const struct ls_repair
     add_full_bitmap(piece, s->read->count);
     for (size_t i = 0; i < s->read->count && valid; i++) {
         if (row.at[i] != NULL) {
-            ((uint8_t *)piece->text)[nulls + i / 8] &= (uint8_t) ~(1U << i % 8);
+            ((uint8_t *)piece->text)[nulls + i / 8] &= (uint8_t)~(1U << i % 8);
             valid = add_value(piece, &s->read->columns[i], row.at[i], row.sizes[i]);
         }
     }
@@ -328,7 +328,7 @@ bool ls_repair_add_image(struct ls_repair_pieces *images, const struct ls_repair
 bool ls_repair_send_images(struct ls_ctl_node *n, const struct ls_repair_shape *s,
                            enum ls_row_kind kind, const struct ls_ctl_buf *images)
 {
-    LS_AUTO_BUF struct ls_ctl_buf events = {0};
+    LS_AUTO_BUF struct ls_ctl_buf events = {};
 
     ls_ctl_buf_bytes(&events, s->map.text, s->map.size);
     size_t start = begin_event(&events, (uint8_t)(LS_EVENT_WRITE_ROWS + kind),
@@ -346,7 +346,7 @@ bool ls_repair_send_images(struct ls_ctl_node *n, const struct ls_repair_shape *
 static void add_literal(struct ls_ctl_buf *sql, const struct ls_column *c,
                         const struct ls_table_column *column, const char *value, size_t size)
 {
-    LS_AUTO_BUF struct ls_ctl_buf text = {0};
+    LS_AUTO_BUF struct ls_ctl_buf text = {};
 
     if (value == NULL) {
         ls_ctl_buf_add(sql, "NULL");
@@ -367,7 +367,7 @@ static void add_literal(struct ls_ctl_buf *sql, const struct ls_column *c,
 void ls_repair_add_insert(struct ls_ctl_buf *sql, const struct ls_ctl_layout *t,
                           const struct ls_repair_shape *s, struct ls_repair_values row)
 {
-    LS_AUTO_BUF struct ls_ctl_buf values = {0};
+    LS_AUTO_BUF struct ls_ctl_buf values = {};
 
     ls_ctl_buf_sql(sql, "INSERT INTO `%s`.`%s` (", t->db, t->name);
     for (size_t i = 0; i < s->read->count; i++) {

@@ -103,7 +103,7 @@ bool ls_make_readable(struct ls_ctl_buf *bytes, const struct ls_table_column *co
     const char *charset = column != NULL ? column->charset : "";
     const char *type = column != NULL ? column->type : "";
     const uint8_t *raw = (const uint8_t *)bytes->text;
-    struct ls_ctl_buf text = {0};
+    struct ls_ctl_buf text = {};
 
     if (ls_is_among(type, "inet4") && bytes->size == 4) {
         add_inet4(&text, raw);

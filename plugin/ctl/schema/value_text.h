@@ -5,8 +5,6 @@
 #include "plugin/ctl/cli/text.h"
 #include "plugin/ctl/schema/columns.h"
 
-#include <stdbool.h>
-
 /* Replaces the bytes with their text in UTF-8. False: they have none that can be printed, and are
  * unchanged. column may be NULL. */
 bool ls_make_readable(struct ls_ctl_buf *bytes, const struct ls_table_column *column);

@@ -67,7 +67,7 @@ static enum ls_rc parse_removal(const char *value, struct ls_node_key *out, stru
 {
     const size_t at = LS_UUID_STR_SIZE - 1;
 
-    *out = (struct ls_node_key){0};
+    *out = (struct ls_node_key){};
     if (strcspn(value, ":") == at && ls_uuid_parse(value, &out->id) && !ls_uuid_is_zero(&out->id) &&
         (value[at] == '\0' || ls_key_id_parse(value + at + 1, strlen(value + at + 1), &out->key))) {
         return LS_OK;

@@ -67,7 +67,7 @@ enum ls_rc ls_migration_fence_follow_option(const char *dir, const char *name, c
 enum ls_rc ls_migration_fence_check_connect(const char *dir, struct ls_error *err)
 {
     struct ls_fence f;
-    struct ls_error unread = {0};
+    struct ls_error unread = {};
     enum ls_rc rc = ls_fence_read(dir, &f, &unread);
 
     if (rc == LS_E_NOTFOUND || f.lifted) {

@@ -213,7 +213,7 @@ static enum ls_rc set_transparent(struct ls_provider *p, struct ls_engine *e, bo
 enum ls_rc ls_cluster_takes_default(struct ls_provider *p, struct ls_engine *e, bool *takes,
                                     struct ls_error *err)
 {
-    struct ls_error why = {0};
+    struct ls_error why = {};
 
     ls_mutex_lock(&p->lock);
     const bool is_on = p->cluster.config.plan.transparent_since != 0;
@@ -240,7 +240,7 @@ enum ls_rc ls_cluster_takes_default(struct ls_provider *p, struct ls_engine *e, 
 enum ls_rc ls_cluster_take_default(struct ls_provider *p, struct ls_engine *e, struct ls_error *err)
 {
     struct ls_plan_request r = {.kind = LS_CHANGE_TRANSPARENT_ON};
-    struct ls_error why = {0};
+    struct ls_error why = {};
 
     ls_mutex_lock(&p->lock);
     r.id = p->cluster.self;

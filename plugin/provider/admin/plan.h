@@ -5,8 +5,6 @@
 
 #include "wsrep/base/error.h"
 
-#include <stdbool.h>
-
 struct ls_engine;
 struct ls_provider;
 

@@ -223,7 +223,7 @@ bool ls_apply_replay(struct ls_provider *p, void *trx_ctx, const wsrep_ws_handle
 static bool attempt_rows(struct ls_provider *p, const struct ls_builder_call *c,
                          const struct ls_remote *r, struct ls_retry *retry)
 {
-    struct ls_other_engines o = {0};
+    struct ls_other_engines o = {};
     size_t size = 0;
     void *replacing =
         retry->failures > 0 ? ls_ctas_replacing(c->data.ptr, c->data.len, &size) : NULL;

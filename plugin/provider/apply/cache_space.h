@@ -7,7 +7,6 @@
 #ifndef LS_PROVIDER_APPLY_CACHE_SPACE_H
 #define LS_PROVIDER_APPLY_CACHE_SPACE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

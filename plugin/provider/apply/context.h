@@ -11,7 +11,6 @@
 #include "wsrep/os/thread.h"
 
 #include <stdatomic.h>
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -346,7 +346,7 @@ static void save_rows(struct ls_provider *p, const struct ls_discarded_record *d
     struct ls_discarded_record copy = *due;
     struct ls_provider_settings settings;
     const struct ls_discarded_log log = log_of(p, &settings);
-    struct ls_error err = {0};
+    struct ls_error err = {};
     char path[PATH_MAX];
 
     ls_mutex_unlock(&d->lock);
@@ -436,7 +436,7 @@ static void *run(void *arg)
 
 static void load(struct ls_discarded *d)
 {
-    struct ls_error err = {0};
+    struct ls_error err = {};
     char path[PATH_MAX], *text = NULL;
     size_t size = 0;
 

@@ -16,7 +16,7 @@
 void ls_discarded_list_clear(struct ls_discarded_list *l)
 {
     free(l->at);
-    *l = (struct ls_discarded_list){0};
+    *l = (struct ls_discarded_list){};
 }
 
 bool ls_discarded_list_is_dismissed(const struct ls_discarded_list *l,
@@ -129,7 +129,7 @@ bool ls_discarded_list_decode(struct ls_discarded_list *l, const char *text, siz
 {
     json_t *root = json_loadb(text, size, 0, NULL), *commits = NULL;
     struct ls_discarded_record r;
-    struct ls_gtid upto = {0};
+    struct ls_gtid upto = {};
     const char *cluster = "";
     json_int_t dismissed = 0;
     bool ok = json_unpack(root, LIST_FORMAT, "cluster", &cluster, "dismissed", &dismissed,

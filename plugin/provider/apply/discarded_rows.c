@@ -24,7 +24,7 @@ struct scan {
     struct ls_record record;
     uint8_t bytes[SUMMARY_BYTES];
 };
-_Static_assert(SUMMARY_BYTES >= LS_CONFIG_MAX_BYTES, "a configuration fits");
+static_assert(SUMMARY_BYTES >= LS_CONFIG_MAX_BYTES, "a configuration fits");
 
 static void close_scan(struct scan *s)
 {
@@ -112,7 +112,7 @@ static enum ls_rc read_part(struct scan *s, const struct ls_discarded_commit *c,
 {
     const struct ls_entry *e = &s->entry;
 
-    *out = (struct part){0};
+    *out = (struct part){};
     if (e->type != LS_ENTRY_WRITESET || e->verdict == LS_VERDICT_FAIL || !is_from_origin(s, c) ||
         e->size < LS_WS_HEADER_SIZE || e->seqno > c->seqno ||
         (e->seqno < c->seqno && !c->streamed)) {
@@ -140,7 +140,7 @@ static enum ls_rc begins_in(struct scan *s, size_t segment, const struct ls_disc
 {
     uint64_t end = segment + 1 < s->files.count ? s->files.parts[segment + 1].index : UINT64_MAX;
     enum ls_rc rc = ls_log_reader_seek(s->reader, segment, err);
-    struct part part = {0};
+    struct part part = {};
 
     while (rc == LS_OK && (part.flags & LS_WS_TRX_START) == 0 &&
            ls_log_reader_pos(s->reader).index < end &&
@@ -203,7 +203,7 @@ static enum ls_rc copy_parts(struct scan *s, struct ls_discarded_commit *c, stru
                              uint32_t *flags, struct ls_error *err)
 {
     enum ls_rc rc = LS_OK;
-    struct part part = {0};
+    struct part part = {};
     bool begun = false;
 
     if (ls_log_reader_config(s->reader, &s->config)) {

@@ -62,7 +62,7 @@ static void find_unrepeatable(void *ctx, const struct ls_row_event *e)
 /* The last fragment of a stream does not name the tables of the earlier ones. */
 void ls_durability_classify(struct ls_remote *r)
 {
-    struct walk w = {0};
+    struct walk w = {};
 
     if (r->statement || !ls_server_has_tables()) {
         return;
@@ -107,7 +107,7 @@ static bool removes_from(void *ctx, uint64_t name)
  * so this can only be the first write-set that would have moved the position. */
 static void check_first_commit(struct ls_provider *p, struct ls_remote *r)
 {
-    struct walk w = {0};
+    struct walk w = {};
 
     if (!r->after_crash || r->seqno > p->apply->reapply_upto || p->apply->has_passed_crash ||
         !ls_server_has_tables() || ls_ctas_is_in(r->rows.data, r->rows.len)) {

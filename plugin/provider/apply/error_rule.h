@@ -2,7 +2,6 @@
 #ifndef LS_PROVIDER_APPLY_ERROR_RULE_H
 #define LS_PROVIDER_APPLY_ERROR_RULE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 /* Of several errors, the one that comes last here decides. */

@@ -23,7 +23,7 @@ void ls_failure_copy_discard(struct ls_provider *p, int64_t seqno)
 {
     char suffix[SUFFIX_SIZE], path[PATH_MAX];
     struct ls_file_list copies;
-    struct ls_error err = {0};
+    struct ls_error err = {};
 
     snprintf(suffix, sizeof(suffix), "_%lld_v2.log", (long long)seqno);
     if (ls_file_list_dir(p->server.data_dir, "GRA_", suffix, &copies, NULL) != LS_OK) {

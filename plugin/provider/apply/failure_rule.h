@@ -6,8 +6,6 @@
 
 #include "plugin/provider/apply/error_rule.h"
 
-#include <stdbool.h>
-
 /* What the failed attempt has left on this node. */
 enum ls_trace {
     LS_TRACE_LEFT,       /* anything, or unknown */

@@ -46,7 +46,7 @@ struct run {
 /* Two appliers may overwrite each other's update, which only loses a sample. */
 static void note_reads(struct ls_apply_groups *g, size_t count)
 {
-    static _Thread_local uint64_t items, bytes_before;
+    static thread_local uint64_t items, bytes_before;
 
     items += count;
     if (items >= SAMPLE_ITEMS) {

@@ -4,7 +4,6 @@
 
 #include "wsrep/base/hash.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* Looks the server's variables up; at init, while no plugin is being installed. */

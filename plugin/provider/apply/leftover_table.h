@@ -5,8 +5,6 @@
 
 #include "wsrep/base/hash.h"
 
-#include <stdbool.h>
-
 /* Drops the table that these events create, if any, on this node only. Returns false if it may
  * still be there. Call it after their rollback, and before their seqno passes. */
 bool ls_leftover_table_drop(struct ls_piece events);

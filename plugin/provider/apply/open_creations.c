@@ -7,8 +7,8 @@
 #include <stdint.h>
 
 static _Atomic uint64_t begun, ended;
-static _Thread_local uint64_t ended_before;
-static _Thread_local bool has_own;
+static thread_local uint64_t ended_before;
+static thread_local bool has_own;
 
 void ls_open_creations_begin(void)
 {

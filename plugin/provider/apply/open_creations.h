@@ -6,8 +6,6 @@
 #ifndef LS_PROVIDER_APPLY_OPEN_CREATIONS_H
 #define LS_PROVIDER_APPLY_OPEN_CREATIONS_H
 
-#include <stdbool.h>
-
 /* Around such a statement, on its thread. Its table is committed or dropped by the end. */
 void ls_open_creations_begin(void);
 void ls_open_creations_end(void);

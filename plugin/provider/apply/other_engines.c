@@ -42,7 +42,7 @@ static void note_engine(void *ctx, const struct ls_row_event *e)
 
 static struct engines engines_of(struct ls_piece events)
 {
-    struct engines found = {0};
+    struct engines found = {};
 
     (void)ls_table_writes_each(events, note_engine, &found);
     return found;
@@ -55,7 +55,7 @@ bool ls_other_engines_are_in(struct ls_piece events)
 
 static bool is_outside_innodb(void *ctx, const struct ls_row_event *e)
 {
-    struct engines found = {0};
+    struct engines found = {};
 
     note_engine(&found, e);
     return found.other;
@@ -286,7 +286,7 @@ static bool delete_unlogged(struct ls_piece events, bool deletes_first)
 
 static struct ls_other_engines begin(struct ls_piece events, bool deletes_first, bool logs)
 {
-    struct ls_other_engines o = {0};
+    struct ls_other_engines o = {};
     bool is_strict = false;
 
     unsigned error = ask("SELECT @@GLOBAL.slave_exec_mode", read_mode, &is_strict);
@@ -313,7 +313,7 @@ struct ls_other_engines ls_other_engines_begin_retry(struct ls_piece events)
 {
     return engines_of(events).other && !ls_ctas_is_in(events.data, events.len)
                ? begin(events, false, ls_server_has_binlog())
-               : (struct ls_other_engines){0};
+               : (struct ls_other_engines){};
 }
 
 /* Without a key, an equal row may also be an older one. So it is deleted only where this one can be

@@ -9,8 +9,6 @@
 #include "wsrep/base/error.h"
 #include "wsrep/base/hash.h"
 
-#include <stdbool.h>
-
 struct ls_provider;
 struct ls_remote;
 struct ls_trx;

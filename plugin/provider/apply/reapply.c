@@ -74,7 +74,7 @@ static enum ls_after_crash await_evidence(struct ls_provider *p, int64_t seqno)
 
 /* No signal, because a service manager would start the server again and again. The node does not
  * leave the cluster, so its log still counts when it returns. */
-static _Noreturn void stop(int64_t seqno, const char *summary, int64_t crash_upto)
+[[noreturn]] static void stop(int64_t seqno, const char *summary, int64_t crash_upto)
 {
     ls_logger_write(
         LS_LOGGER_FATAL,

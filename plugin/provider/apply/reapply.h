@@ -3,7 +3,6 @@
 #ifndef LS_PROVIDER_APPLY_REAPPLY_H
 #define LS_PROVIDER_APPLY_REAPPLY_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 struct ls_provider;

@@ -1,7 +1,7 @@
 /* See remote.h. */
 #include "plugin/provider/apply/remote.h"
 
-static _Thread_local bool is_gone;
+static thread_local bool is_gone;
 
 bool ls_remote_is_gone(void)
 {

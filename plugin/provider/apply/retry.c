@@ -34,7 +34,7 @@
 #define POLL_US 50000
 #define SHORTAGE_SIZE 320
 
-static _Thread_local struct ls_retry *current;
+static thread_local struct ls_retry *current;
 
 /* Returns the raised error that decides, and its cause; NULL: there is none. */
 static const struct ls_raised_error *deciding_error(enum ls_error_cause *cause)
@@ -153,7 +153,7 @@ void ls_retry_begin(struct ls_retry *r)
  * database until another attempt has succeeded. */
 static void distrust_position(struct ls_retry *r)
 {
-    struct ls_error err = {0};
+    struct ls_error err = {};
 
     if (!r->is_marked) {
         r->is_marked = true;
@@ -313,7 +313,7 @@ bool ls_retry_lacks_files(struct ls_provider *p, const struct ls_ddl_run *r, str
 void ls_retry_await_files(struct ls_provider *p, const struct ls_ddl_run *r)
 {
     const int64_t seqno = r->seqno;
-    struct ls_error err = {0};
+    struct ls_error err = {};
 
     if (!ls_retry_lacks_files(p, r, &err)) {
         return;

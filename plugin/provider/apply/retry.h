@@ -15,7 +15,6 @@
 #include "wsrep/api/wsrep_api.h"
 #include "wsrep/base/hash.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 
 struct ls_ddl_run;

@@ -474,7 +474,7 @@ void ls_votes_deliver(struct ls_provider *p, const struct ls_entry *e, const str
 void ls_votes_retract(struct ls_provider *p, const struct ls_entry *e)
 {
     struct ls_sst_request r;
-    struct ls_error err = {0};
+    struct ls_error err = {};
 
     if (ls_sst_request_decode(e->payload, e->size, &r, &err) != LS_OK || r.ist_wanted) {
         return;

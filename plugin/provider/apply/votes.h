@@ -9,7 +9,6 @@
 #include "wsrep/base/uuid.h"
 
 #include <stdatomic.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 struct ls_entry;

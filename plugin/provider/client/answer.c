@@ -96,7 +96,7 @@ void ls_answer_await_replayed(struct ls_provider *p, struct ls_trx *trx)
     }
 }
 
-static _Thread_local wsrep_trx_id_t last_committed = WSREP_UNDEFINED_TRX_ID;
+static thread_local wsrep_trx_id_t last_committed = WSREP_UNDEFINED_TRX_ID;
 
 bool ls_answer_was_commit(wsrep_trx_id_t id)
 {

@@ -5,8 +5,6 @@
 
 #include "wsrep/api/wsrep_api.h"
 
-#include <stdbool.h>
-
 struct ls_provider;
 struct ls_trx;
 

@@ -8,7 +8,6 @@
 
 #include "wsrep/os/thread.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #define LS_BACKOFF_MOST_US 100000

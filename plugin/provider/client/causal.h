@@ -7,7 +7,6 @@
 #include "wsrep/os/thread.h"
 
 #include <stdatomic.h>
-#include <stdbool.h>
 #include <stddef.h>
 
 struct ls_causal_reader;

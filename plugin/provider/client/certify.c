@@ -57,7 +57,7 @@ static wsrep_status_t status_of_append(enum ls_rc rc)
 }
 
 /* This thread's last CREATE TABLE ... SELECT, which the server may forget to release. */
-static _Thread_local struct {
+static thread_local struct {
     bool set;
     wsrep_conn_id_t conn;
     wsrep_trx_id_t id;
@@ -93,7 +93,7 @@ static struct ls_trx *context_of(struct ls_provider *p, wsrep_ws_handle_t *handl
 static void note_key(struct ls_trx *trx, size_t position, const wsrep_key_t *keys, size_t count)
 {
     size_t parts = count > 0 ? keys[0].key_parts_num : 0;
-    struct ls_key_name name = {0};
+    struct ls_key_name name = {};
 
     if (parts >= 2) {
         const wsrep_buf_t *part = keys[0].key_parts;
@@ -260,7 +260,7 @@ static wsrep_status_t tell_unbuilt(enum ls_rc rc)
 static void tell(struct ls_provider *p, const struct ls_trx *trx, uint32_t flags,
                  struct ls_write_refusal r)
 {
-    static _Thread_local char text[TEXT_SIZE];
+    static thread_local char text[TEXT_SIZE];
 
     switch (r.report) {
     case LS_TELL_NOTHING:

@@ -4,7 +4,6 @@
 
 #include "wsrep/api/wsrep_api.h"
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

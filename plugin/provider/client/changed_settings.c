@@ -47,7 +47,7 @@ static _Atomic uint32_t of_globals;
 
 static atomic_bool was_any_set; /* by any statement since the start */
 /* The query id of this thread's statement, if its end must close a table. */
-static _Thread_local unsigned long long opener;
+static thread_local unsigned long long opener;
 
 /* ---- what a text sets ---- */
 
@@ -131,7 +131,7 @@ static uint32_t confirm_globals(uint32_t traits)
     static const char head[] = "SELECT variable_name FROM information_schema.system_variables "
                                "WHERE global_value_origin = 'SQL' AND variable_name IN ('OLD'";
     struct reading r = {.scopes = LS_SET_GLOBAL};
-    struct ls_edit query = {0};
+    struct ls_edit query = {};
 
     if (ls_variables_list()->count == 0) {
         return traits;

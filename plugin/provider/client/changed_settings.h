@@ -7,7 +7,6 @@
 #ifndef LS_PROVIDER_CLIENT_CHANGED_SETTINGS_H
 #define LS_PROVIDER_CLIENT_CHANGED_SETTINGS_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -443,7 +443,7 @@ static wsrep_status_t release(struct ls_provider *p, wsrep_ws_handle_t *handle, 
             ls_converted_writes_note_rollback(trx);
         }
     } else if (aborted) { /* it was replayed, or its outcome is unknown */
-        (void)ls_victims_take(&p->client->victims, trx->id, &(struct ls_victim){0});
+        (void)ls_victims_take(&p->client->victims, trx->id, &(struct ls_victim){});
     }
     ls_row_claims_forget(trx->id);
     ls_trx_remove(&p->client->trxs, trx);

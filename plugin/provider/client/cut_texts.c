@@ -23,7 +23,7 @@ enum ls_text_keys ls_cut_texts_of_event(const struct ls_table_traits *table,
     const size_t count = ls_weighted_columns_count(texts);
     const bool rekeys =
         count > 0 && (!e->updates || ls_update_may_change(&e->map, &e->event, texts->indexed));
-    struct search s = {0};
+    struct search s = {};
 
     /* A row that keeps its texts keeps its keys. But InnoDB pads a CHAR less for a foreign key, so
      * that key is cut in another place. */

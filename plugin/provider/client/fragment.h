@@ -6,7 +6,6 @@
 #include "plugin/provider/order/trx.h"
 #include "wsrep/api/wsrep_api.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 
 struct ls_provider;

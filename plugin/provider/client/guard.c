@@ -57,14 +57,14 @@ static const char fenced[] = "Refused, and no node has changed. lockstepctl alte
 
 static struct ls_provider *_Atomic served;
 /* The table that this thread has created last, outside the cluster's order. */
-static _Thread_local struct ls_table_name created;
+static thread_local struct ls_table_name created;
 /* The statement of this thread that has locked a table for writing, until it ends. */
-static _Thread_local struct writing {
+static thread_local struct writing {
     unsigned long long query_id; /* 0: none */
     bool has_savepoint;          /* one of its triggers or functions has set it */
 } writing;
 /* The query id of this thread's last SAVEPOINT under LOCK TABLES, where no lock is reported. */
-static _Thread_local unsigned long long locked_savepoint;
+static thread_local unsigned long long locked_savepoint;
 
 struct statement {
     char *memory; /* for free() */
@@ -74,7 +74,7 @@ struct statement {
 
 static struct statement read_statement(void)
 {
-    struct statement s = {0};
+    struct statement s = {};
 
     s.memory = ls_client_text(&s.text.len);
     s.text.at = s.memory != NULL ? s.memory : "";
@@ -448,7 +448,7 @@ static void has_executed(unsigned long long query_id, const char *text, size_t l
         ls_changed_settings_end(query_id, text, len, has_failed);
     }
     if (query_id == writing.query_id) {
-        writing = (struct writing){0};
+        writing = (struct writing){};
     } else if (writing.query_id != 0) {
         const struct ls_statement st = ls_statement_of(text, len);
 

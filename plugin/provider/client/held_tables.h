@@ -13,8 +13,6 @@
 #ifndef LS_PROVIDER_CLIENT_HELD_TABLES_H
 #define LS_PROVIDER_CLIENT_HELD_TABLES_H
 
-#include <stdbool.h>
-
 struct ls_trx;
 struct ls_ws_view;
 

@@ -13,8 +13,6 @@
 #ifndef LS_PROVIDER_CLIENT_KEYLESS_H
 #define LS_PROVIDER_CLIENT_KEYLESS_H
 
-#include <stdbool.h>
-
 struct ls_provider;
 struct ls_trx;
 struct ls_writes;

@@ -10,7 +10,6 @@
 #ifndef LS_PROVIDER_CLIENT_LOCKED_H
 #define LS_PROVIDER_CLIENT_LOCKED_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 struct ls_provider;

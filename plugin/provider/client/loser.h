@@ -2,7 +2,6 @@
 #ifndef LS_PROVIDER_CLIENT_LOSER_H
 #define LS_PROVIDER_CLIENT_LOSER_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 struct ls_provider;

@@ -55,7 +55,7 @@ static bool is_versioned_by_time(const struct ls_table_traits *traits)
 }
 
 /* What this node had committed when this thread's last statement began; 0: unknown. */
-static _Thread_local int64_t stored_at_begin;
+static thread_local int64_t stored_at_begin;
 
 void ls_row_keys_begin_statement(struct ls_provider *p)
 {

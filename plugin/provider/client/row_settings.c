@@ -37,7 +37,7 @@ static void *make_event(const char *zone, struct ls_piece record, size_t *size)
 static void *make_carrier(size_t *size)
 {
     const char *zone = ls_session_time_zone();
-    struct ls_piece record = {0};
+    struct ls_piece record = {};
 
     void *bytes = zone != NULL ? ls_variables_record(LS_SETTINGS_OF_EXPRESSIONS,
                                                      LS_SETTINGS_OLDER_MAX, &record.len)
@@ -87,7 +87,7 @@ static struct ls_piece global_record(void)
 {
     static ls_mutex lock = LS_MUTEX_STATIC;
     static struct ls_piece known;
-    struct ls_variable_values values = {0};
+    struct ls_variable_values values = {};
 
     ls_mutex_lock(&lock);
     if (known.len == 0 &&
@@ -105,7 +105,7 @@ static void note_for_all(struct ls_trx_rows *rows, const char *zone)
 {
     if (rows->settings_count == 0) {
         rows->settings = ls_resize_array(rows->settings, 1, sizeof(*rows->settings));
-        rows->settings[rows->settings_count++] = (struct ls_trx_settings){0};
+        rows->settings[rows->settings_count++] = (struct ls_trx_settings){};
     }
     free(rows->settings[0].event);
     rows->settings[0].event = make_event(zone, global_record(), &rows->settings[0].size);
@@ -205,7 +205,7 @@ static void copy_events(struct ls_provider *p, struct copy *c, struct ls_piece e
     size_t next = 0;
 
     for (size_t start = 0, end; start < events.len; start = end) {
-        struct ls_binlog_event last = {0};
+        struct ls_binlog_event last = {};
         const bool has_rows = ls_statement_read(&r, &last);
         const size_t first = next;
 

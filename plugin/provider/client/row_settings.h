@@ -5,8 +5,6 @@
 
 #include "wsrep/base/error.h"
 
-#include <stdbool.h>
-
 struct ls_provider;
 struct ls_table_traits;
 struct ls_trx;

@@ -9,8 +9,6 @@
 #ifndef LS_PROVIDER_CLIENT_STREAM_KEYS_H
 #define LS_PROVIDER_CLIENT_STREAM_KEYS_H
 
-#include <stdbool.h>
-
 struct ls_provider;
 struct ls_trx;
 struct ls_writes;

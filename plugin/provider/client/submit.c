@@ -223,8 +223,8 @@ static void prepare(struct ls_provider *p, struct ls_trx *trx, uint32_t flags, u
         .pa_range = LS_WS_PA_RANGE_MAX,
     };
 
-    _Static_assert(LS_WS_PIECES <= sizeof(trx->sub.pieces) / sizeof(trx->sub.pieces[0]),
-                   "an encoded write-set fits into a submission");
+    static_assert(LS_WS_PIECES <= sizeof(trx->sub.pieces) / sizeof(trx->sub.pieces[0]),
+                  "an encoded write-set fits into a submission");
     /* A write-set with a key or an event missing would commit other rows on the other nodes. */
     LS_ASSERT(trx->append_rc == LS_OK && !trx->has_met_replica);
     flag_unlogged(trx, flags);

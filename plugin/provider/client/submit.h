@@ -5,7 +5,6 @@
 #include "plugin/provider/order/trx.h"
 #include "wsrep/api/wsrep_api.h"
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -160,7 +160,7 @@ static enum ls_rc await_applied(struct ls_provider *p, struct read *r)
 
 static wsrep_status_t wait_causal(struct ls_provider *p, int timeout_s)
 {
-    struct read r = {0};
+    struct read r = {};
     enum ls_rc rc = begin_read(p, &r, timeout_s);
 
     rc = rc == LS_OK ? await_applied(p, &r) : rc;
@@ -169,11 +169,11 @@ static wsrep_status_t wait_causal(struct ls_provider *p, int timeout_s)
 
 /* ---- sessions that hold locks ---- */
 
-static _Thread_local struct read locked_read;
+static thread_local struct read locked_read;
 
 static enum ls_read_wait wait_with_locks(struct ls_provider *p, bool begins)
 {
-    locked_read = begins ? (struct read){0} : locked_read;
+    locked_read = begins ? (struct read){} : locked_read;
     locked_read.has_locks = begins;
     ls_server_wait_begin();
     enum ls_rc rc = begins ? begin_read(p, &locked_read, -1) : LS_OK;
@@ -195,7 +195,7 @@ static enum ls_read_wait resume_without_locks(void *p)
 /* The pause itself waits until all that was delivered is applied. */
 void ls_sync_wait_before_pause(struct ls_provider *p)
 {
-    struct read r = {0};
+    struct read r = {};
     bool is_current = ls_read_session_waits() && begin_read(p, &r, -1) == LS_OK;
 
     while (is_current && atomic_load(&p->delivered_seqno) < r.seqno) {

@@ -15,7 +15,7 @@
 #include <string.h>
 
 /* This thread's last transaction with a failed fragment. */
-static _Thread_local struct {
+static thread_local struct {
     void *session;
     uint64_t id;
 } failed;

@@ -6,8 +6,6 @@
 
 #include "plugin/provider/order/trx.h"
 
-#include <stdbool.h>
-
 struct ls_binlog_event;
 struct ls_provider;
 

@@ -6,7 +6,6 @@
 #include "wsrep/os/thread.h"
 
 #include <stdatomic.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 #define LS_VICTIMS_BUCKETS 512

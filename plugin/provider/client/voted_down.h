@@ -4,8 +4,6 @@
 #ifndef LS_PROVIDER_CLIENT_VOTED_DOWN_H
 #define LS_PROVIDER_CLIENT_VOTED_DOWN_H
 
-#include <stdbool.h>
-
 struct ls_provider;
 
 /* Sets the error of this thread's statement in those cases. Call it after the last wait before the

@@ -184,7 +184,7 @@ static void depends_on(void *ctx, const char *db, const char *table)
 /* Parses the SQL of the few write-sets that have any. */
 static void read_statements(struct reading *r)
 {
-    static _Thread_local char text[TEXT_SIZE];
+    static thread_local char text[TEXT_SIZE];
     const struct ls_piece events = ls_ws_ordered_data(r->trx->builder);
     const char *hazard = ls_logged_statements_find_hazard(
         &(struct ls_logged_transaction){r->trx->session, events, has_written, depends_on, r});

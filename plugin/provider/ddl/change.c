@@ -125,7 +125,7 @@ void ls_change_forget(struct ls_provider *p)
     ls_mutex_lock(&p->change.lock);
     close_change(p);
     atomic_store(&p->change.delivering, false);
-    struct ls_error err = {0};
+    struct ls_error err = {};
     if (ls_recovery_mark_clear(ls_saved_state_dir(p->data.saved), LS_MARK_CHANGED, &err) != LS_OK) {
         ls_fatal_unrecorded("that an SST has replaced the tables", &err);
     }
@@ -142,7 +142,7 @@ void ls_change_admitted(struct ls_provider *p, int64_t position, bool foreign)
     if (position <= 0 || atomic_load(&p->change.open)) {
         return;
     }
-    struct ls_error err = {0};
+    struct ls_error err = {};
     if (foreign &&
         ls_recovery_mark_set(dir, LS_MARK_UNCHECKED, &(struct ls_gtid){p->data.history, position},
                              &err) != LS_OK) {
@@ -186,7 +186,7 @@ static int64_t read_reports(struct ls_provider *p, int64_t position)
 {
     struct ls_member_reports *reports = ls_alloc(sizeof(*reports));
     struct ls_engine *e = ls_node_use_engine(p);
-    int64_t calm_at[LS_MAX_MEMBERS] = {0};
+    int64_t calm_at[LS_MAX_MEMBERS] = {};
 
     if (e != NULL) {
         ls_engine_get_reports(e, reports);
@@ -503,7 +503,7 @@ static bool open_change(struct ls_provider *p, int64_t seqno, const struct ls_ch
 {
     struct ls_open_change *c = &p->change;
     const char *dir = ls_saved_state_dir(p->data.saved);
-    struct ls_error err = {0};
+    struct ls_error err = {};
 
     c->begin = *r;
     c->begin.seqno = r->kind == LS_CHANGE_BEGIN ? seqno : r->seqno;

@@ -48,7 +48,7 @@ struct ls_guard {
 };
 
 /* The table whose lock this applier holds. */
-static _Thread_local struct {
+static thread_local struct {
     bool inside, locked;
     char db[NAME_SIZE], table[NAME_SIZE];
 } entry;
@@ -184,7 +184,7 @@ static bool sweep_once(struct sweep *s, int64_t passed_us)
     struct ls_guard *g = s->guard;
     struct sight *v = &s->sight;
 
-    *v = (struct sight){0};
+    *v = (struct sight){};
     ls_table_locks_each(look, s);
     set(g, &g->due, v->wants_alone && !v->shared);
     ls_mutex_lock(&g->lock);
@@ -212,7 +212,7 @@ static void await_victims(struct sweep *s)
 
     do {
         ls_thread_sleep(POLL_US);
-        s->sight = (struct sight){0};
+        s->sight = (struct sight){};
         ls_table_locks_each(look, s);
     } while (s->sight.aborting && ls_clock_us() < deadline_us);
 }

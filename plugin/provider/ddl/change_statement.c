@@ -24,7 +24,7 @@ static bool present(struct ls_provider *p, const struct ls_change_turn *t, wsrep
     ls_mutex_unlock(&p->lock);
     ls_running_apply(item->seqno);
     ls_running_set_statement(true);
-    ls_node_binlog_apply_begin(p, item, LS_WS_ISOLATION, (struct ls_piece){0});
+    ls_node_binlog_apply_begin(p, item, LS_WS_ISOLATION, (struct ls_piece){});
     bool ok =
         p->server.apply(t->recv_ctx, &handle, LS_WS_TRX_START | LS_WS_TRX_END | LS_WS_ISOLATION,
                         &events, &meta, t->exit_loop) == WSREP_CB_SUCCESS;

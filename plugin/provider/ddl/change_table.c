@@ -192,7 +192,7 @@ enum ls_rc ls_table_watch_begin(struct ls_table_watch *w, const char *data_dir, 
     ls_put_u64(&out, s.before);
     (void)ls_change_encode(begin, &out); /* any record fits */
     enum ls_rc rc =
-        ls_file_replace(path_in(dir, (char[PATH_MAX]){0}), bytes, (size_t)(out.pos - bytes), err);
+        ls_file_replace(path_in(dir, (char[PATH_MAX]){}), bytes, (size_t)(out.pos - bytes), err);
     free(bytes);
     return rc;
 }
@@ -203,7 +203,7 @@ bool ls_table_watch_load(struct ls_table_watch *w, const char *data_dir, const c
     char *bytes;
     size_t size;
 
-    if (ls_file_read_small(path_in(dir, (char[PATH_MAX]){0}), FILE_MAX, &bytes, &size, NULL) !=
+    if (ls_file_read_small(path_in(dir, (char[PATH_MAX]){}), FILE_MAX, &bytes, &size, NULL) !=
         LS_OK) {
         return false;
     }
@@ -224,8 +224,8 @@ bool ls_table_watch_load(struct ls_table_watch *w, const char *data_dir, const c
 
 enum ls_rc ls_table_watch_end(struct ls_table_watch *w, const char *dir, struct ls_error *err)
 {
-    set_subject(w, &(struct subject){0});
-    enum ls_rc rc = ls_file_unlink(path_in(dir, (char[PATH_MAX]){0}), err);
+    set_subject(w, &(struct subject){});
+    enum ls_rc rc = ls_file_unlink(path_in(dir, (char[PATH_MAX]){}), err);
     return rc == LS_E_NOTFOUND ? LS_OK : rc;
 }
 
@@ -240,7 +240,7 @@ struct ls_table_watch *ls_table_watch_create(void)
 
 void ls_table_watch_destroy(struct ls_table_watch *w)
 {
-    set_subject(w, &(struct subject){0});
+    set_subject(w, &(struct subject){});
     if (w->has_thread) {
         ls_thread_join(w->thread);
     }

@@ -86,8 +86,8 @@ static void read_due(struct ls_provider *p, const struct ls_compare_now *now)
 {
     struct ls_compare *s = p->apply->compare;
     struct ls_comparison *c = NULL;
-    struct reader reader = {0};
-    struct ls_reading r = {0};
+    struct reader reader = {};
+    struct ls_reading r = {};
 
     ls_mutex_lock(&s->lock);
     s->in_server = true;
@@ -192,7 +192,7 @@ static void judge(struct ls_provider *p, const struct ls_compare_now *now)
 static void keep_doubt(struct ls_provider *p, const struct ls_compare_now *now)
 {
     struct ls_compare *s = p->apply->compare;
-    struct ls_error err = {0};
+    struct ls_error err = {};
 
     ls_mutex_lock(&p->lock);
     ls_mutex_lock(&s->lock);

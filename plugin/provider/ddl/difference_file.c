@@ -24,7 +24,7 @@ static const char *path_of(const char *dir, char path[PATH_MAX])
 static bool parse_row(json_t *row, struct ls_comparisons *all)
 {
     const char *id = "", *node = "", *scope = "", *name = "";
-    struct ls_node_reading n = {0};
+    struct ls_node_reading n = {};
     json_int_t seqno = 0, digest = 0;
     struct ls_object o;
     int kind = 0;
@@ -59,7 +59,7 @@ struct ls_uuid ls_difference_file_read(const char *dir, struct ls_comparisons *a
 {
     char path[PATH_MAX], *text = NULL;
     struct ls_uuid group = ls_uuid_zero;
-    struct ls_error err = {0};
+    struct ls_error err = {};
     size_t size;
     enum ls_rc rc = ls_file_read_small(path_of(dir, path), MAX_FILE_BYTES, &text, &size, &err);
 
@@ -101,7 +101,7 @@ char *ls_difference_file_text(const struct ls_comparisons *all, const struct ls_
 
 void ls_difference_file_write(const char *dir, const char *text)
 {
-    struct ls_error err = {0};
+    struct ls_error err = {};
     char path[PATH_MAX];
     enum ls_rc rc = LS_OK;
 

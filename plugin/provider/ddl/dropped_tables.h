@@ -6,7 +6,6 @@
 
 #include "plugin/sql/statement.h"
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

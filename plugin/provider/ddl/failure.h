@@ -5,8 +5,6 @@
 
 #include "plugin/provider/apply/votes.h"
 
-#include <stdbool.h>
-
 struct ls_ddl_run;
 struct ls_provider;
 

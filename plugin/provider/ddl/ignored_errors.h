@@ -3,8 +3,6 @@
 #ifndef LS_PROVIDER_DDL_IGNORED_ERRORS_H
 #define LS_PROVIDER_DDL_IGNORED_ERRORS_H
 
-#include <stdbool.h>
-
 /* Takes the bit for all DDL out of that variable. Returns whether it has done so. */
 bool ls_ignored_errors_reveal(void);
 /* Puts it back, before the statement's seqno passes. */

@@ -14,7 +14,7 @@
 static bool sync_database(struct ls_provider *p)
 {
     int64_t applied = ls_monitor_position(&p->apply_order);
-    struct ls_error err = {0};
+    struct ls_error err = {};
 
     if (!atomic_load(&p->state.storage_up)) {
         return true; /* the joiner has synced its SST */
@@ -46,7 +46,7 @@ void ls_ddl_mark_begin(struct ls_provider *p, int64_t seqno, uint64_t fingerprin
     ls_mutex_lock(&p->lock);
     struct ls_gtid ddl = {p->cluster.group, seqno};
     ls_mutex_unlock(&p->lock);
-    struct ls_error err = {0};
+    struct ls_error err = {};
     ls_unrecorded_await_state(p,
                               ls_saved_state_mark_ddl_files(p->data.saved, &ddl, fingerprint, &err),
                               "that a DDL statement begins", &err);
@@ -90,7 +90,7 @@ void ls_ddl_mark_doubt(struct ls_provider *p)
     ls_mutex_lock(&p->lock);
     struct ls_gtid none = {p->cluster.group, 0};
     ls_mutex_unlock(&p->lock);
-    struct ls_error err = {0};
+    struct ls_error err = {};
     ls_unrecorded_await_state(p, ls_saved_state_mark_ddl(p->data.saved, &none, &err),
                               "that this node's tables are in doubt", &err);
 }

@@ -4,7 +4,6 @@
 #ifndef LS_PROVIDER_DDL_MARK_H
 #define LS_PROVIDER_DDL_MARK_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 struct ls_provider;

@@ -44,7 +44,7 @@ static bool parse(const char *text, struct ls_uuid *group, struct ls_mismatches 
 static void read_list(const char *dir, struct ls_uuid *group, struct ls_mismatches *out)
 {
     char path[PATH_MAX], *text = NULL;
-    struct ls_error err = {0};
+    struct ls_error err = {};
     size_t size;
     enum ls_rc rc = ls_file_read_small(path_of(dir, path), MAX_FILE_BYTES, &text, &size, &err);
 
@@ -63,7 +63,7 @@ struct ls_uuid ls_mismatch_files_read(const char *dir, const struct ls_gtid *pos
                                       struct ls_mismatches *out)
 {
     struct ls_uuid group = position->uuid;
-    struct ls_error err = {0};
+    struct ls_error err = {};
     struct ls_gtid doubt;
 
     memset(out, 0, sizeof(*out));

@@ -59,7 +59,7 @@ static enum ls_rc write_mismatches(struct ls_provider *p, struct ls_error *err)
  * SST's script may delete the files meanwhile; they are written again at its end. */
 static void save_mismatches(struct ls_provider *p)
 {
-    struct ls_error err = {0};
+    struct ls_error err = {};
 
     if (write_mismatches(p, &err) != LS_OK && atomic_load(&p->state.phase) != LS_PHASE_JOINER) {
         ls_error_wrap(&err, err.code, "this node may differ after DDL, and cannot record that");
@@ -102,7 +102,7 @@ void ls_outcome_view(struct ls_provider *p)
 
 void ls_outcome_copied(struct ls_provider *p, const struct ls_uuid *donor)
 {
-    struct ls_error err = {0};
+    struct ls_error err = {};
 
     ls_mutex_lock(&p->lock);
     const struct ls_member *member = ls_config_find(&p->cluster.config, donor);

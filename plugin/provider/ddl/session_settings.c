@@ -140,7 +140,7 @@ static void append(struct ls_edit *list, const char *setting)
 static void list_unusual(struct ls_edit *list, const struct ls_sql_text *text)
 {
     const enum ls_command command = ls_session_command();
-    struct ls_variable_values session = {0}, global = {0};
+    struct ls_variable_values session = {}, global = {};
 
     if ((command == LS_COMMAND_CREATE_TABLE || command == LS_COMMAND_ALTER_TABLE ||
          command == LS_COMMAND_ROWS || ls_session_creates_sequence() ||
@@ -156,7 +156,7 @@ static void list_unusual(struct ls_edit *list, const struct ls_sql_text *text)
 /* mode: the sql_mode in force. */
 static char *add_settings(const struct ls_sql_text *text, uint64_t mode, size_t *len)
 {
-    struct ls_edit list = {0};
+    struct ls_edit list = {};
     char setting[64];
 
     list_unusual(&list, text);
@@ -260,7 +260,7 @@ static void *make_record(struct ls_provider *p, struct ls_piece *out)
 void *ls_session_settings_add_record(struct ls_provider *p, const void *events, size_t size,
                                      size_t *copy_size)
 {
-    struct ls_piece piece = {0};
+    struct ls_piece piece = {};
     void *record = make_record(p, &piece);
     void *copy = record != NULL ? ls_rewrite_settings(events, size, piece, copy_size) : NULL;
 
@@ -297,8 +297,8 @@ void *ls_session_settings_attach(struct ls_provider *p, const void *events, size
 {
     struct ls_rewrite_query query = {.text = {"", 0, 0}};
     const bool has_text = ls_rewrite_read(events, size, &query);
-    struct events e = {0};
-    struct ls_piece piece = {0};
+    struct events e = {};
+    struct ls_piece piece = {};
     void *record = has_text ? make_record(p, &piece) : NULL;
 
     e.bytes = add_variables(events, size, &query.text, &e.size);

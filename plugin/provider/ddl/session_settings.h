@@ -4,7 +4,6 @@
 #ifndef LS_PROVIDER_DDL_SESSION_SETTINGS_H
 #define LS_PROVIDER_DDL_SESSION_SETTINGS_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 struct ls_provider;

@@ -48,7 +48,7 @@ static struct ls_last_use use_by(const struct ls_entry *e, const struct ls_hash1
 static struct ls_last_use search(struct ls_log *log, const struct ls_hash128 *table, int64_t after,
                                  int64_t upto)
 {
-    struct ls_last_use use = {0};
+    struct ls_last_use use = {};
     struct ls_log_pin *pin;
     struct ls_entry e = {.seqno = upto};
 

@@ -377,7 +377,7 @@ bool ls_surveys_refuse_commit(struct ls_provider *p, struct ls_trx *trx)
 bool ls_surveys_premise_holds(struct ls_provider *p, const struct ls_survey *premise)
 {
     struct ls_surveys *all = p->apply->surveys;
-    struct ls_survey_reading reading = {0};
+    struct ls_survey_reading reading = {};
 
     ls_mutex_lock(&all->lock);
     const struct survey *s = find(all, premise->id);

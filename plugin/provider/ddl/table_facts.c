@@ -151,7 +151,7 @@ char *ls_table_facts_indexes(const struct ls_table_name *name)
     static const char head[] = "SELECT INDEX_NAME, SEQ_IN_INDEX, COLUMN_NAME, SUB_PART"
                                " FROM information_schema.STATISTICS WHERE";
     char query[QUERY_SIZE];
-    struct ls_edit list = {0};
+    struct ls_edit list = {};
 
     (void)ls_local_sql_ask(about(name, head, query), LS_PATIENT, note_index_part, &list);
     if (list.len > 0) {
@@ -184,11 +184,11 @@ unsigned ls_table_facts_read(const struct ls_table_name *name, enum ls_patience 
 
 /* ---- rows ---- */
 
-static _Thread_local struct locked {
+static thread_local struct locked {
     bool is_read, has, lacks_lock;
     unsigned error;
 } locked_rows, locked_gaps;
-static _Thread_local struct ls_survey_reading locked_copy = {.error = LS_ER_NOT_SUPPORTED_YET};
+static thread_local struct ls_survey_reading locked_copy = {.error = LS_ER_NOT_SUPPORTED_YET};
 
 /* The statement fails by itself on a table that the session has not locked. */
 static struct locked read_locked(const struct ls_table_facts *t, const char *gaps)
@@ -230,7 +230,7 @@ bool ls_table_facts_lacks_lock(void)
 
 void ls_table_facts_forget_locked(void)
 {
-    locked_rows = locked_gaps = (struct locked){0};
+    locked_rows = locked_gaps = (struct locked){};
     locked_copy.error = LS_ER_NOT_SUPPORTED_YET;
 }
 

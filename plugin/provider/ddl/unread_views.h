@@ -5,8 +5,6 @@
 
 #include "wsrep/api/wsrep_api.h"
 
-#include <stdbool.h>
-
 /* Whether these events have that statement, and one of its files cannot be read now. */
 bool ls_unread_views_are_dropped(wsrep_buf_t events);
 /* Returns a copy of such events without IF EXISTS, for free(). It fails for a local reason, and so

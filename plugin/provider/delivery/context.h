@@ -5,7 +5,6 @@
 #include "wsrep/os/thread.h"
 
 #include <stdatomic.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 struct ls_cert;

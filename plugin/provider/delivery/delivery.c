@@ -38,7 +38,7 @@
  * index. */
 static bool parse_writeset(const struct ls_entry *e, struct ls_ws_view *view)
 {
-    struct ls_error err = {0};
+    struct ls_error err = {};
 
     if (ls_ws_view_init(view, e->payload, e->size, &err) == LS_OK) {
         return true;
@@ -324,7 +324,7 @@ static void deliver_record(struct ls_provider *p, const struct ls_entry *e)
 
 static void deliver_cut(struct ls_provider *p, const struct ls_entry *e)
 {
-    struct ls_error err = {0};
+    struct ls_error err = {};
     int64_t cut;
 
     if (ls_cut_decode(e->payload, e->size, &cut, &err) != LS_OK) {

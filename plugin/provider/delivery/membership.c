@@ -78,7 +78,7 @@ static void clear_outage_marks(struct ls_provider *p)
                                                   LS_MARK_WITH_ARBITRATOR, LS_MARK_ALONE,
                                                   LS_MARK_TAKE_OVER};
     const char *dir = ls_saved_state_dir(p->data.saved);
-    struct ls_error err = {0};
+    struct ls_error err = {};
 
     for (size_t i = 0; i < sizeof(marks) / sizeof(marks[0]); i++) {
         enum ls_rc rc = ls_recovery_mark_clear(dir, marks[i], &err);
@@ -206,7 +206,7 @@ static void log_state(struct ls_provider *p, const struct ls_member *m,
 void ls_membership_state(struct ls_provider *p, const struct ls_entry *e)
 {
     struct ls_member_state s;
-    struct ls_error err = {0};
+    struct ls_error err = {};
     bool synced = false;
 
     if (ls_member_state_decode(e->payload, e->size, &s, &err) != LS_OK) {
@@ -307,7 +307,7 @@ static void mark_no_quorum(struct ls_provider *p)
 {
     const char *dir = ls_saved_state_dir(p->data.saved);
     struct ls_gtid committed = {p->cluster.group, atomic_load(&p->delivered_seqno)};
-    struct ls_error err = {0};
+    struct ls_error err = {};
 
     if (p->delivery->cert != NULL && !ls_recovery_mark_is_set(dir, LS_MARK_NO_QUORUM) &&
         ls_recovery_mark_set(dir, LS_MARK_NO_QUORUM, &committed, &err) != LS_OK) {

@@ -44,7 +44,7 @@ static bool find_record(const char *ending, char path[PATH_MAX])
 static ls_guarantee_set read_admitted(void)
 {
     const char *trial = getenv(LS_CHECKED_BUILDS_TRIAL);
-    struct ls_error err = {0};
+    struct ls_error err = {};
     char path[PATH_MAX], *text = NULL;
     size_t size;
 

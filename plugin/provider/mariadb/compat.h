@@ -5,8 +5,6 @@
 #include "gcomm/wire/report.h"
 #include "wsrep/os/build_id.h"
 
-#include <stdbool.h>
-
 struct ls_innodb;
 
 #define LS_COMPAT_TEXT_SIZE 16384

@@ -74,7 +74,7 @@ static bool find_lacking(struct ls_provider *p, unsigned needed, struct ls_lacki
     const struct ls_config *c = &p->cluster.config;
     bool is_found = false;
 
-    *out = (struct ls_lacking_member){0};
+    *out = (struct ls_lacking_member){};
     ls_mutex_lock(&p->lock);
     for (uint32_t i = 0; i < c->count && out->abilities == 0; i++) {
         const struct ls_member *m = &c->members[i];

@@ -11,7 +11,7 @@
 
 #define POLL_US 10000
 
-static _Thread_local void *held;
+static thread_local void *held;
 static _Atomic int64_t donation_seqno; /* the last one that was ordered before it */
 
 void ls_backup_hold_note_donation(int64_t seqno)

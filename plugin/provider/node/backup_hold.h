@@ -8,7 +8,6 @@
 #ifndef LS_PROVIDER_NODE_BACKUP_HOLD_H
 #define LS_PROVIDER_NODE_BACKUP_HOLD_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 struct ls_provider;

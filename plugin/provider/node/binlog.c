@@ -37,12 +37,12 @@
 
 #define FILE_BITS 31
 
-static const struct ls_binlog_place any_file = {0};
+static const struct ls_binlog_place any_file = {};
 
 /* Keeps ls_node_binlog_watch() out of p->binlog while a seqno is in the commit order. */
 static ls_mutex watching = LS_MUTEX_STATIC;
-static _Thread_local bool is_unlogged; /* what this thread applies is not for the binary log */
-static _Thread_local void *grouped;    /* the events that it replays, if they are a copy */
+static thread_local bool is_unlogged; /* what this thread applies is not for the binary log */
+static thread_local void *grouped;    /* the events that it replays, if they are a copy */
 
 static atomic_bool has_seen_view; /* a new one, after which nothing is applied again */
 static atomic_bool
@@ -117,8 +117,8 @@ static int64_t find_logged(struct ls_provider *p)
     const struct ls_uuid uuid = cluster_uuid(p);
     const int64_t position = ls_monitor_position(&p->apply_order);
     struct ls_gtid mark;
-    struct ls_error err = {0};
-    struct ls_binlog_found found = {0};
+    struct ls_error err = {};
+    struct ls_binlog_found found = {};
     const enum ls_rc rc = ls_recovery_mark_read(directory(p), LS_MARK_BINLOG, &mark, &err);
     bool may_have_moved = false;
 
@@ -194,7 +194,7 @@ static bool omits_prepare(void *p)
 static void check_refused(struct ls_provider *p)
 {
     struct ls_gtid refused;
-    struct ls_error err = {0};
+    struct ls_error err = {};
 
     if (ls_recovery_mark_read(directory(p), LS_MARK_UNLOGGED, &refused, NULL) == LS_OK &&
         refused.seqno < atomic_load(&p->binlog.logged)) {
@@ -212,7 +212,7 @@ void ls_node_binlog_open(struct ls_provider *p)
     const struct ls_binlog_calls calls = {write_has_failed, sync_unreplicated, check_xids,
                                           report_relaxed, p};
     const struct ls_gtid position = {cluster_uuid(p), ls_monitor_position(&p->apply_order)};
-    struct ls_error err = {0};
+    struct ls_error err = {};
 
     if (!ls_fatal_check_unlogged(p, &position)) { /* if the position was unknown at the start */
         ls_fatal_abort(p, "The database lacks a commit");
@@ -233,7 +233,7 @@ void ls_node_binlog_open(struct ls_provider *p)
 
 void ls_node_binlog_copied(struct ls_provider *p, bool replaced)
 {
-    struct ls_error err = {0};
+    struct ls_error err = {};
 
     if (atomic_load(&p->binlog.hooked)) {
         ls_mutex_lock(&watching);
@@ -292,7 +292,7 @@ static uint64_t untagged_from(const struct ls_provider *p, int64_t file)
  * became 1. All earlier seqnos are applied. */
 static void settle(struct ls_provider *p, enum ls_binlog_lead lead)
 {
-    struct ls_error err = {0};
+    struct ls_error err = {};
     struct ls_binlog_place from = any_file;
     enum ls_rc rc = ls_innodb_sync(&p->innodb, &err);
 
@@ -538,7 +538,7 @@ void ls_node_binlog_view_end(struct ls_provider *p, int64_t seqno)
 
 void ls_node_binlog_sync(struct ls_provider *p)
 {
-    struct ls_error err = {0};
+    struct ls_error err = {};
 
     if (atomic_load(&p->binlog.hooked)) {
         check(ls_innodb_sync(&p->innodb, &err), &err);

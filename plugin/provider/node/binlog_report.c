@@ -38,7 +38,7 @@ static void show(const char *reason)
 
 void ls_binlog_report_open(const char *dir)
 {
-    struct ls_error err = {0};
+    struct ls_error err = {};
     char *text = NULL;
     size_t size;
 
@@ -54,7 +54,7 @@ void ls_binlog_report_open(const char *dir)
 
 void ls_binlog_report(const char *format, ...)
 {
-    struct ls_error err = {0};
+    struct ls_error err = {};
     char reason[REASON_SIZE], line[LS_BINLOG_REPORT_SIZE];
     va_list args;
 

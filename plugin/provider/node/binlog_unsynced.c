@@ -42,7 +42,7 @@ static struct ls_uuid read_boot_id(void)
 /* With `lock` held. */
 static void save(enum mode next, int64_t position)
 {
-    struct ls_error err = {0};
+    struct ls_error err = {};
     enum ls_rc rc = ls_binlog_sync(&err);
 
     state.mark.seqno = position;
@@ -62,7 +62,7 @@ static void save(enum mode next, int64_t position)
 void ls_binlog_unsynced_check(const char *dir, int64_t logged, int64_t position)
 {
     const struct ls_uuid boot = read_boot_id();
-    struct ls_gtid mark = {0};
+    struct ls_gtid mark = {};
     const enum ls_rc rc = ls_recovery_mark_read(dir, LS_MARK_BINLOG_UNSYNCED, &mark, NULL);
     const int64_t kept = rc == LS_OK && mark.seqno > logged ? mark.seqno : logged;
     const bool is_same_boot = !ls_uuid_is_zero(&boot) && ls_uuid_equal(&mark.uuid, &boot);

@@ -31,5 +31,5 @@ struct ls_commit_plan ls_node_plan_commit(const struct ls_provider *p,
 
 struct ls_commit_plan ls_node_plan_any_commit(const struct ls_provider *p)
 {
-    return ls_node_plan_commit(p, &(struct ls_commit_traits){0});
+    return ls_node_plan_commit(p, &(struct ls_commit_traits){});
 }

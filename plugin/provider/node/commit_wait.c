@@ -66,7 +66,7 @@ void ls_commit_wait_sample(const struct ls_fitness *v, const struct ls_commit_wa
 
     found.commits = f->commits;
     if (!quiet) {
-        found.met = (struct ls_blocker){0};
+        found.met = (struct ls_blocker){};
     }
     bool awaited = quiet && find_blocker(f);
     unsigned long of_head = quiet ? ls_blocker_behind(f->head_holder) : 0;

@@ -40,7 +40,7 @@ static void leave(struct ls_provider *p)
 
 static void mark_corrupt(struct ls_provider *p)
 {
-    struct ls_error err = {0};
+    struct ls_error err = {};
 
     if (ls_saved_state_mark_corrupt(p->data.saved, &err) != LS_OK) {
         ls_error_log("grastate.dat does not show that this node's data is invalid, so a restart "
@@ -280,7 +280,7 @@ bool ls_fatal_check_unlogged(struct ls_provider *p, const struct ls_gtid *positi
         (position->seqno < lacked.seqno || !ls_uuid_equal(&position->uuid, &lacked.uuid))) {
         return true;
     }
-    struct ls_error err = {0};
+    struct ls_error err = {};
 
     ls_warn("The database is at seqno %lld, but lacks an earlier commit that the server could not "
             "write to its binary log. This node needs an SST",

@@ -2,7 +2,6 @@
 #ifndef LS_PROVIDER_NODE_FATAL_H
 #define LS_PROVIDER_NODE_FATAL_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 struct ls_error;
@@ -23,22 +22,22 @@ void ls_fatal_unconfirmed(struct ls_provider *p, const char *why);
  * position. what: the event that the server was given. */
 void ls_fatal_refused(struct ls_provider *p, const char *what);
 /* The SST cannot succeed and the database cannot be used: aborts the process. */
-_Noreturn void ls_fatal_abort(struct ls_provider *p, const char *why);
+[[noreturn]] void ls_fatal_abort(struct ls_provider *p, const char *why);
 /* A mark cannot be written or removed, and must be before the next step. Aborts at once, which is
  * the same as a crash before that step. Any lock may be held. */
-_Noreturn void ls_fatal_unrecorded(const char *what, const struct ls_error *err);
+[[noreturn]] void ls_fatal_unrecorded(const char *what, const struct ls_error *err);
 /* Records this seqno and aborts the process. Call it when the server is about to roll back a commit
  * of the cluster because it cannot write its binary log. `error` is the server's. */
-_Noreturn void ls_fatal_unlogged(struct ls_provider *p, int64_t seqno, unsigned error);
+[[noreturn]] void ls_fatal_unlogged(struct ls_provider *p, int64_t seqno, unsigned error);
 /* Checks whether a database at this position has gone on without such a commit. If so, marks
  * grastate.dat for an SST and returns false. Call it at a start, before anything is applied. */
 bool ls_fatal_check_unlogged(struct ls_provider *p, const struct ls_gtid *position);
 /* [D] The log or the disk has failed, and FINAL is queued. Gives the storage engine time to
  * flush, then aborts the process so that its service manager restarts it. */
-_Noreturn void ls_fatal_end_failed(struct ls_provider *p, const char *why);
+[[noreturn]] void ls_fatal_end_failed(struct ls_provider *p, const char *why);
 /* An applier has lost its payload. Leaves, lets the storage engine flush, and aborts; the database
  * keeps its position. */
-_Noreturn void ls_fatal_unreadable(struct ls_provider *p, int64_t seqno);
+[[noreturn]] void ls_fatal_unreadable(struct ls_provider *p, int64_t seqno);
 /* The connection ends while the statement with this seqno is undecided. Nothing more is applied, as
  * on an inconsistent node, but the database keeps its position, as after a crash. */
 void ls_fatal_halt(struct ls_provider *p, int64_t seqno);

@@ -14,7 +14,6 @@
 #include "gcomm/engine/lag_marks.h"
 #include "plugin/provider/node/phase.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #define LS_FITNESS_SAMPLE_US 50000

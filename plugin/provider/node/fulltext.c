@@ -58,7 +58,7 @@ static bool has_id(const struct list *l, uint64_t id)
 
 static void save(void)
 {
-    struct ls_error err = {0};
+    struct ls_error err = {};
     char *text = ls_alloc_raw(state.list.count * LINE_SIZE + 1);
     size_t size = 0;
 
@@ -133,7 +133,7 @@ static void *watch(void *arg)
         const uint64_t generation = ls_changed_tables_generation();
 
         ls_mutex_lock(&updating);
-        if (generation != seen && state.list.count > 0 && update(&(struct update){0}) == 0) {
+        if (generation != seen && state.list.count > 0 && update(&(struct update){}) == 0) {
             seen = generation;
         }
         ls_mutex_unlock(&updating);
@@ -151,7 +151,7 @@ static void start_watcher(void)
 
 void ls_fulltext_open(const char *dir)
 {
-    struct ls_error err = {0};
+    struct ls_error err = {};
     char *text, *end;
     size_t size;
 
@@ -177,7 +177,7 @@ void ls_fulltext_close(void)
     const bool has_watcher = state.has_watcher;
     state.has_watcher = false;
     free(state.list.ids);
-    state.list = (struct list){0};
+    state.list = (struct list){};
     ls_mutex_unlock(&updating);
     if (has_watcher) {
         ls_thread_join(state.watcher);

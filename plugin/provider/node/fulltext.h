@@ -3,7 +3,6 @@
 #ifndef LS_PROVIDER_NODE_FULLTEXT_H
 #define LS_PROVIDER_NODE_FULLTEXT_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #define LS_FULLTEXT_REPAIR_SIZE 1024

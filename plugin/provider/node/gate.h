@@ -2,8 +2,6 @@
 #ifndef LS_PROVIDER_NODE_GATE_H
 #define LS_PROVIDER_NODE_GATE_H
 
-#include <stdbool.h>
-
 struct ls_provider;
 
 /* [D] Waits while the gate is closed. False: the node is leaving meanwhile, and its database

@@ -5,8 +5,6 @@
 
 #include "plugin/provider/mariadb/server/sql/own_session.h"
 
-#include <stdbool.h>
-
 /* It is allowed from the node's connection to its final view. Forbidding it waits for its end. */
 void ls_inspection_allow(bool allowed);
 

@@ -25,7 +25,7 @@ void ls_ist_begin(struct ls_provider *p, int64_t position, int64_t last)
     ls_mutex_lock(&p->lock);
     p->state.ist.running = true;
     p->state.ist.base = position;
-    p->state.ist.meter = (struct ls_meter){0};
+    p->state.ist.meter = (struct ls_meter){};
     ls_meter_start(&p->state.ist.meter, LS_METER_APPLYING, ls_clock_us());
     p->state.ist.meter.sst_faster = p->state.ist.sst_faster;
     p->state.ist.sst_faster = false;

@@ -4,7 +4,6 @@
 
 #include "sst/transport/meter.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 
 struct ls_provider;

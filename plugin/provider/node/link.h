@@ -13,8 +13,6 @@
 #ifndef LS_PROVIDER_NODE_LINK_H
 #define LS_PROVIDER_NODE_LINK_H
 
-#include <stdbool.h>
-
 enum ls_link_state {
     LS_LINK_OPEN = 0,
     LS_LINK_LEAVING,       /* by the node's own decision */

@@ -5,7 +5,6 @@
 #define LS_PROVIDER_NODE_PROXY_CLIENTS_H
 
 #include <jansson.h>
-#include <stdbool.h>
 
 /* Remembers that the proxies at these numeric addresses, separated by spaces, check this node. */
 void ls_proxy_clients_note_proxies(const char *addresses);

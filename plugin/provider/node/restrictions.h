@@ -10,8 +10,6 @@
 #ifndef LS_PROVIDER_NODE_RESTRICTIONS_H
 #define LS_PROVIDER_NODE_RESTRICTIONS_H
 
-#include <stdbool.h>
-
 #define LS_FORMAT_RESTRICTIONS 10
 
 struct ls_provider;

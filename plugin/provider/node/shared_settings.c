@@ -73,7 +73,7 @@ static void take_start_line(void *provider, const char *name, const char *value)
 
     if (ls_shared_is_option(name)) {
         snprintf(text, sizeof(text), "%s=%s", name, value);
-        has_it = ls_provider_options_load(p->options, text, &(struct ls_error){0}) == LS_OK;
+        has_it = ls_provider_options_load(p->options, text, &(struct ls_error){}) == LS_OK;
     } else {
         char *command = ls_start_options_of_command();
 
@@ -150,7 +150,7 @@ static void keep_known_flags(const char *value, const char *known, char out[LINE
 static json_t *take_new(struct round *r, const char *name, const json_t *row, json_int_t attempts)
 {
     const char *value = text_of(row, "value");
-    struct ls_error err = {0};
+    struct ls_error err = {};
     char reason[REASON_SIZE];
     bool ok = check(name, value, &err) == LS_OK, is_final = true;
 
@@ -211,7 +211,7 @@ static void follow_row(struct round *r, const char *name, const json_t *row)
 static bool take_back(struct round *r, const char *name)
 {
     const char *value = text_of(own, name);
-    struct ls_error err = {0};
+    struct ls_error err = {};
 
     if (value == NULL || ls_shared_kind_of(name) != LS_SHARED_LIVE) {
         return true;
@@ -259,7 +259,7 @@ static void follow_rows(struct round *r)
 static void save_for_start(struct round *r)
 {
     const char *lines = r->start_lines.len > 0 ? r->start_lines.text : "", *name;
-    struct ls_error err = {0};
+    struct ls_error err = {};
     json_t *state;
 
     if (ls_shared_file_write(r->p->server.data_dir, lines, &err) == LS_OK) {

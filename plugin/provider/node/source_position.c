@@ -39,13 +39,13 @@ static struct {
 } state;
 static atomic_bool has_token; /* it is on disk, and stays as it is */
 static atomic_bool suspended;
-static _Thread_local struct ls_server_gtid last_attached;
-static _Thread_local bool lacks_gtid; /* this replica's last write-set has none, without patches */
+static thread_local struct ls_server_gtid last_attached;
+static thread_local bool lacks_gtid; /* this replica's last write-set has none, without patches */
 
 /* Makes a token if there is none. `lock` is held. */
 static bool save(void)
 {
-    struct ls_error err = {0};
+    struct ls_error err = {};
 
     if (ls_uuid_is_zero(&state.token)) {
         const uint64_t halves[] = {ls_os_random() | 1, ls_os_random()};
@@ -64,7 +64,7 @@ static bool save(void)
 bool ls_source_position_open(struct ls_provider *p)
 {
     struct ls_gtid mark;
-    struct ls_error err = {0};
+    struct ls_error err = {};
 
     state.dir = ls_saved_state_dir(p->data.saved);
     const enum ls_rc rc = ls_recovery_mark_read(state.dir, LS_MARK_SOURCE, &mark, &err);
@@ -161,7 +161,7 @@ void ls_source_position_bar(struct ls_server_gtid applied)
  * connection by file position moves it too. */
 static struct ls_server_gtid barred_upto(struct ls_server_gtid gtid)
 {
-    struct ls_server_gtid upto = {0};
+    struct ls_server_gtid upto = {};
 
     ls_mutex_lock(&lock);
     const bool has_bar = find_bar(gtid.domain) != NULL;
@@ -188,7 +188,7 @@ static struct ls_ws_key token_key(void)
 {
     struct ls_ws_key key = {.type = LS_KEY_SHARED, .depth = KEY_DEPTH};
 
-    _Static_assert(sizeof(key.hash) == sizeof(state.token.b), "a token fills a key");
+    static_assert(sizeof(key.hash) == sizeof(state.token.b), "a token fills a key");
     memcpy(&key.hash, state.token.b, sizeof(key.hash));
     return key;
 }
@@ -257,7 +257,7 @@ bool ls_source_position_attach(struct ls_ws_builder *b)
     }
     const struct ls_server_gtid upto = barred_upto(gtid);
     if (upto.number != 0) {
-        static _Thread_local char why[REFUSAL_SIZE];
+        static thread_local char why[REFUSAL_SIZE];
         snprintf(why, sizeof(why),
                  "The cluster has the source's transactions up to " GTID_FORMAT " already. Run "
                  "STOP SLAVE, put that GTID into gtid_slave_pos, and run: CHANGE MASTER TO "

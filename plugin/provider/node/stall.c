@@ -122,7 +122,7 @@ static void publish_lock_wait(struct ls_provider *p, bool locked_out)
 static struct ls_fitness_head read_head(struct ls_provider *p, int64_t seqno,
                                         const struct ls_uuid *self)
 {
-    struct ls_fitness_head head = {0};
+    struct ls_fitness_head head = {};
     struct ls_ordered o;
 
     if (ls_ordered_open(p, seqno, &o)) {
@@ -150,7 +150,7 @@ static struct wait examine(struct ls_provider *p)
     ls_mutex_unlock(&p->lock);
 
     if (atomic_load(&p->state.phase) < LS_PHASE_JOINED) { /* the rule may have stopped running */
-        s.fitness = (struct ls_fitness){0};
+        s.fitness = (struct ls_fitness){};
     }
     if (s.fitness.waited_us > 0) {
         s.head = known ? head : read_head(p, s.seqno, &self);
@@ -200,7 +200,7 @@ static void sample(struct ls_provider *p, struct watch *w)
 static void *run(void *arg)
 {
     struct ls_provider *p = arg;
-    struct watch w = {0};
+    struct watch w = {};
 
     ls_mutex_lock(&p->lock);
     while (p->stall.watching) {

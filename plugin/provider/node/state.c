@@ -108,7 +108,7 @@ void ls_state_check_sync(struct ls_provider *p)
     }
     ls_mutex_unlock(&p->lock);
     if (ist) {
-        ls_info("IST received: %s", ls_gtid_format(&upto, (char[LS_GTID_STR_SIZE]){0}));
+        ls_info("IST received: %s", ls_gtid_format(&upto, (char[LS_GTID_STR_SIZE]){}));
     }
     if (ask && ls_state_announce(p, LS_NODE_SYNCED, false, applied) != LS_OK) {
         ls_mutex_lock(&p->lock);

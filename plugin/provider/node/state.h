@@ -4,7 +4,6 @@
 
 #include "plugin/provider/node/node.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* Moves the state as the event demands, and logs that. False: it stays. `lock` is held. */

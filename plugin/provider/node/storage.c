@@ -171,7 +171,7 @@ bool ls_node_storage_syncs_once(const struct ls_provider *p)
 /* As InnoDB does: after a failed sync the kernel may have dropped the pages. */
 void ls_node_storage_sync(struct ls_provider *p)
 {
-    struct ls_error err = {0};
+    struct ls_error err = {};
 
     if (atomic_load(&p->state.storage_up) && ls_innodb_sync(&p->innodb, &err) != LS_OK) {
         ls_logger_write(LS_LOGGER_FATAL,

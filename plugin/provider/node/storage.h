@@ -2,8 +2,6 @@
 #ifndef LS_PROVIDER_NODE_STORAGE_H
 #define LS_PROVIDER_NODE_STORAGE_H
 
-#include <stdbool.h>
-
 struct ls_provider;
 struct ls_provider_settings;
 

@@ -10,8 +10,6 @@
 
 #include "wsrep/base/error.h"
 
-#include <stdbool.h>
-
 struct ls_provider;
 
 /* Returns false for LS_OK, and true after a pause if the write must be repeated. Any other error

@@ -141,7 +141,7 @@ struct turnout {
 
 static struct turnout turnout_of(const struct ls_ballot *b, const struct ls_config *c, bool late)
 {
-    struct turnout t = {0};
+    struct turnout t = {};
     uint32_t synced = 0;
 
     for (uint32_t i = 0; i < c->count; i++) {

@@ -5,8 +5,6 @@
 #ifndef LS_PROVIDER_ORDER_COMMIT_PLAN_H
 #define LS_PROVIDER_ORDER_COMMIT_PLAN_H
 
-#include <stdbool.h>
-
 /* The node's settings. They can change between any two commits. */
 struct ls_commit_settings {
     bool managed;         /* cluster.managed */

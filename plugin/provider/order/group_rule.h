@@ -6,7 +6,6 @@
 
 #include "certification/traits/traits.h"
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -5,7 +5,6 @@
 
 #include "gcomm/engine/engine.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 
 enum ls_item_type {

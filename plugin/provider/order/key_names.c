@@ -111,7 +111,7 @@ void ls_key_names_add(struct ls_key_names *k, size_t position, const struct ls_k
 
 struct ls_key_name ls_key_names_find(const struct ls_key_names *k, size_t position)
 {
-    struct ls_key_name name = {0};
+    struct ls_key_name name = {};
 
     if (k->tables_end != 0 && position + 1 >= k->tables_end) {
         return name;
@@ -139,7 +139,7 @@ bool ls_key_names_next_table(const struct ls_key_names *k, size_t *at, struct ls
 
         *at += sizeof(r) + r.len;
         if (r.is_table) {
-            *out = (struct ls_key_name){0};
+            *out = (struct ls_key_name){};
             read_table(k, start, out);
             return true;
         }
@@ -158,5 +158,5 @@ void ls_key_names_reset(struct ls_key_names *k)
 void ls_key_names_free(struct ls_key_names *k)
 {
     free(k->records);
-    *k = (struct ls_key_names){0};
+    *k = (struct ls_key_names){};
 }

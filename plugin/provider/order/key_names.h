@@ -5,7 +5,6 @@
 
 #include "wsrep/base/hash.h"
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -16,7 +16,6 @@
 #include "wsrep/os/thread.h"
 
 #include <stdatomic.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 #define LS_MONITOR_SLOTS 1024 /* more than there are clients, or each number wakes several */

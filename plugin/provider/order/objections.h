@@ -9,8 +9,6 @@
 #include "wsrep/api/wsrep_api.h"
 #include "wsrep/base/error.h"
 
-#include <stdbool.h>
-
 /* What speaks against a write-set. All zero: nothing. A text is the client's error. */
 struct ls_objections {
     /* Of the transaction. The first three were reported where they were found. */

@@ -31,7 +31,7 @@ struct block {
     uint64_t unused[2];
     struct block *next;
 };
-_Static_assert(sizeof(struct block) == BLOCK_BYTES, "a block is whole pages");
+static_assert(sizeof(struct block) == BLOCK_BYTES, "a block is whole pages");
 
 /* An item that is kept whole, or the pin of the segment that the records from here on are in. */
 struct marker {
@@ -126,7 +126,7 @@ static uint64_t block_checksum(const struct block *b, uint64_t offset)
 /* Moves the waiting blocks, which are all full, to the file. */
 static void write_waiting(struct ls_overflow *o)
 {
-    struct ls_error err = {0};
+    struct ls_error err = {};
     enum ls_rc rc = o->fd >= 0 ? LS_OK : ls_scratch_open(o->dir, &o->fd, &err);
 
     while (rc == LS_OK && o->waiting != NULL) {

@@ -311,7 +311,7 @@ bool ls_queue_take_left(struct ls_queue *q, struct ls_item *item)
  * other's update, which only loses a sample. */
 static void note_disk_use(struct ls_queue *q)
 {
-    static _Thread_local uint64_t blocks_before;
+    static thread_local uint64_t blocks_before;
     const uint64_t blocks = ls_thread_disk_blocks();
     const uint32_t share = atomic_load(&q->disk_share),
                    now = blocks != blocks_before ? LS_QUEUE_SHARE_WHOLE : 0;

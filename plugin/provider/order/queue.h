@@ -16,7 +16,6 @@
 #include "wsrep/os/thread.h"
 
 #include <stdatomic.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 #define LS_QUEUE_NEAR_ITEMS 4096u

@@ -12,8 +12,8 @@
 
 #define FRAGMENT_STALLED_US 10000000
 
-static _Thread_local struct ls_runner *this_applier;
-static _Thread_local int64_t group_first, group_last;
+static thread_local struct ls_runner *this_applier;
+static thread_local int64_t group_first, group_last;
 
 void ls_running_init(struct ls_running *r)
 {
@@ -85,7 +85,7 @@ static bool is_stalled_in_fragment(const struct ls_runner *o)
     return since_us != 0 && ls_clock_us() - since_us > FRAGMENT_STALLED_US;
 }
 
-static _Thread_local bool in_statement;
+static thread_local bool in_statement;
 
 void ls_running_set_statement(bool on)
 {

@@ -13,7 +13,7 @@ struct ls_stream_table_use {
 
 void ls_stream_tables_init(struct ls_stream_tables *s)
 {
-    *s = (struct ls_stream_tables){0};
+    *s = (struct ls_stream_tables){};
     ls_mutex_init(&s->lock);
 }
 
@@ -64,7 +64,7 @@ void ls_stream_tables_release(struct ls_stream_tables *s, uint64_t trx_id)
 void ls_stream_tables_note_remote(struct ls_stream_tables *s, int64_t seqno,
                                   const struct ls_ws_view *view)
 {
-    struct ls_ws_key key = {0};
+    struct ls_ws_key key = {};
 
     for (uint32_t i = view->key_count; i > 0 && key.depth != LS_STREAM_KEY_DEPTH; i--) {
         ls_ws_view_key(view, i - 1, &key);

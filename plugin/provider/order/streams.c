@@ -7,7 +7,7 @@
 
 void ls_streams_init(struct ls_streams *s)
 {
-    *s = (struct ls_streams){0};
+    *s = (struct ls_streams){};
     ls_mutex_init(&s->lock);
     ls_cond_init(&s->changed);
     ls_stream_tables_init(&s->tables);

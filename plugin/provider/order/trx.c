@@ -165,7 +165,7 @@ void ls_trx_add_key(struct ls_trx *trx, const struct ls_piece *parts, size_t cou
                     enum ls_key_type type, const struct ls_piece *table)
 {
     const size_t position = ls_ws_key_count(trx->builder);
-    struct ls_key_name name = {0};
+    struct ls_key_name name = {};
 
     if (trx->append_rc == LS_OK) {
         trx->append_rc = ls_ws_add_key(trx->builder, parts, count, type);
@@ -188,7 +188,7 @@ static void forget_rows(struct ls_trx_rows *rows)
     }
     free(rows->settings);
     ls_fill_set_free(&rows->removed);
-    *rows = (struct ls_trx_rows){0};
+    *rows = (struct ls_trx_rows){};
 }
 
 static void trx_free(struct ls_trx *trx)

@@ -47,7 +47,6 @@
 #include "wsrep/writeset/writeset.h"
 
 #include <stdatomic.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 enum ls_trx_state {

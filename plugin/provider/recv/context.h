@@ -7,7 +7,6 @@
 #include "wsrep/base/uuid.h"
 
 #include <stdatomic.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 struct ls_id_set {

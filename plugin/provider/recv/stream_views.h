@@ -14,7 +14,6 @@
 
 #include "wsrep/api/wsrep_api.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 
 struct ls_config;

@@ -104,7 +104,7 @@ static void save_seqno(struct ls_provider *p, int64_t seqno)
     ls_exit_position_forget();
     ls_saved_state_get(p->data.saved, &s);
     s.position.seqno = seqno;
-    struct ls_error err = {0};
+    struct ls_error err = {};
     ls_unrecorded_await_state(p, ls_saved_state_set(p->data.saved, &s, &err),
                               "that the database is in use", &err);
 }
@@ -190,7 +190,7 @@ static void save_view(struct ls_provider *p, const struct ls_config *c)
         .position = {.uuid = c->group, .seqno = LS_SEQNO_UNDEFINED},
         .safe_to_bootstrap = ls_replica_is_only_voter(c, &p->cluster.self),
     };
-    struct ls_error err = {0};
+    struct ls_error err = {};
 
     ls_unrecorded_await_state(p, ls_saved_state_set(p->data.saved, &s, &err),
                               "whether this node is safe to bootstrap", &err);
@@ -202,7 +202,7 @@ static void save_view(struct ls_provider *p, const struct ls_config *c)
 void ls_views_roles(struct ls_provider *p, const struct ls_item *item)
 {
     struct ls_grastate s;
-    struct ls_error err = {0};
+    struct ls_error err = {};
 
     if (p->recv->no_state || atomic_load(&p->state.inconsistent)) {
         return;
@@ -618,7 +618,7 @@ void ls_views_synced(struct ls_provider *p, void *recv_ctx, struct ls_item *item
 static void save_final(struct ls_provider *p)
 {
     struct ls_grastate s;
-    struct ls_error err = {0};
+    struct ls_error err = {};
 
     ls_saved_state_get(p->data.saved, &s);
     ls_mutex_lock(&p->lock);

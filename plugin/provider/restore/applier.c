@@ -126,7 +126,7 @@ static bool has_member_in_buffer(const struct ls_restore_context *c)
 
 static bool take_one(struct ls_provider *p, struct turn *t)
 {
-    *t = (struct turn){0};
+    *t = (struct turn){};
     p->restore->ended = p->restore->ended || !read_item(p, t);
     return !p->restore->ended;
 }

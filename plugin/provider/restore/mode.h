@@ -6,8 +6,6 @@
 #include "wsrep/api/wsrep_api.h"
 #include "wsrep/base/error.h"
 
-#include <stdbool.h>
-
 bool ls_restore_is_asked(const char *options);
 /* In init: replaces the functions of the table that need a cluster. It fails unless lockstepctl
  * waits for this server, so the option cannot harm a node's data. */

@@ -17,7 +17,7 @@ static json_t *progress_of(const struct ls_member *m, const struct ls_builder_se
     static const char *const states[LS_PARTS] = {"queued", "building", "ready", "finishing",
                                                  "later",  "failed",   "later"};
     const struct ls_build_progress at =
-        seen != NULL ? seen->progress : (struct ls_build_progress){0};
+        seen != NULL ? seen->progress : (struct ls_build_progress){};
     json_t *o = json_object();
 
     ls_rows_set_text(o, "node", m->name);

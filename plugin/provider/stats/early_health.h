@@ -3,8 +3,6 @@
 #ifndef LS_PROVIDER_STATS_EARLY_HEALTH_H
 #define LS_PROVIDER_STATS_EARLY_HEALTH_H
 
-#include <stdbool.h>
-
 /* Call it now and then from one thread, and with false before the provider is unloaded. */
 void ls_early_health_follow(bool starting);
 

@@ -174,7 +174,7 @@ static void add_rows(struct ls_provider *p, enum lockstep_rows which, struct ls_
 /* Other readers of the status, such as the health checks, get the gate between two samples. */
 static int export_activity(struct ls_status_rows *rows)
 {
-    struct ls_commit_steps steps = {0};
+    struct ls_commit_steps steps = {};
 
     for (const int64_t end_us = ls_clock_us() + SAMPLING_US; steps.last_us < end_us;) {
         ls_thread_sleep(SAMPLE_US);
@@ -233,7 +233,7 @@ static void show_variable(const struct wsrep_stats_var *v,
 
 int lockstep_variables_v1(void (*fn)(void *ctx, const char *name, const char *value), void *ctx)
 {
-    wsrep_t self = {0};
+    wsrep_t self = {};
     int rc = -1;
 
     ls_mutex_lock(&gate);

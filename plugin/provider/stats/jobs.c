@@ -137,7 +137,7 @@ static void note_dismissal(struct ls_provider *p, const struct ls_uuid *cluster,
 
 static void load(struct ls_jobs *all)
 {
-    struct ls_error err = {0};
+    struct ls_error err = {};
     char *text = NULL;
     struct job j;
     size_t size;
@@ -165,7 +165,7 @@ static void load(struct ls_jobs *all)
 static void save(struct ls_jobs *all)
 {
     char text[JOBS_MAX * LS_REPORT_JOB_SIZE + 1];
-    struct ls_error err = {0};
+    struct ls_error err = {};
     size_t size = 0;
 
     for (const struct job *j = all->at; j < all->at + JOBS_MAX; j++) {

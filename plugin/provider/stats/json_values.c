@@ -75,7 +75,7 @@ json_t *ls_json_values_commit_histogram(const struct ls_engine_stats *s)
 json_t *ls_json_values_log_position(struct ls_provider *p)
 {
     struct ls_engine *e = ls_node_use_engine(p);
-    struct ls_log_pos last = {0};
+    struct ls_log_pos last = {};
 
     if (e != NULL) {
         last = ls_log_last(ls_engine_log(e));

@@ -132,11 +132,11 @@ static void set_ms(json_t *row, const char *field, int64_t us)
 /* The server announces "AUTO", or port 0, when it has not worked out its own address. */
 static void set_sql_address(json_t *row, const struct ls_member *m, uint16_t reported_port)
 {
-    struct ls_address sql = {0}, group = {0};
+    struct ls_address sql = {}, group = {};
     char text[LS_ADDR_SIZE];
 
     if (ls_address_parse(m->incoming, 0, &sql, NULL) != LS_OK) {
-        sql = (struct ls_address){0};
+        sql = (struct ls_address){};
     }
     const char *host = sql.host;
     if (ls_address_is_any(host) || strcasecmp(host, "AUTO") == 0) {

@@ -3,8 +3,6 @@
 #ifndef LS_PROVIDER_STATS_PROXY_CHECKS_H
 #define LS_PROVIDER_STATS_PROXY_CHECKS_H
 
-#include <stdbool.h>
-
 /* Notes one check of /writer. */
 void ls_proxy_checks_note(void);
 /* Whether such checks have come for about a second, and still do. */

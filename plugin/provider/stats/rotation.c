@@ -66,8 +66,8 @@ static uint64_t find_problems(struct ls_provider *p, const struct ls_members *al
 {
     /* Either alone can last for a moment, as after a change of weights. */
     const bool is_cut_off = !all->stats.majority && ls_server_is_unready();
-    struct own_facts own = {0};
-    struct ls_problems problems = {0};
+    struct own_facts own = {};
+    struct ls_problems problems = {};
 
     add_fact(&own, "wsrep_", "local_state", "4");
     add_fact(&own, "wsrep_", "cluster_status", is_cut_off ? "non-Primary" : "Primary");

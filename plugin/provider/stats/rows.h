@@ -4,7 +4,6 @@
 #define LS_PROVIDER_STATS_ROWS_H
 
 #include <jansson.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 #define LS_ROW_BYTES_MAX 2000

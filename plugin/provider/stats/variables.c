@@ -159,7 +159,7 @@
     X(server_series_tested, put_flag, in->p->compat.oldest != 0)                                   \
     X(server_notes, put_text, ls_compat_notes(&in->p->compat, ROOM(LS_COMPAT_NOTES_SIZE)))
 
-#define ROOM(size) ((char[size]){0})
+#define ROOM(size) ((char[size]){})
 
 /* ---- the forms of a value; one that is not known stays empty ---- */
 
@@ -344,7 +344,7 @@ static void put_members(struct value *v, const struct ls_members *all)
 /* status and doctor advise a raise only while this value is not empty. */
 static void put_format_enables(struct value *v, unsigned format)
 {
-    _Static_assert(LS_RECORD_FORMAT == 10, "say what the newest format enables");
+    static_assert(LS_RECORD_FORMAT == 10, "say what the newest format enables");
 
     if (format > 0 && format < LS_RECORD_FORMAT) {
         put_text(v, ls_engine_choice_will_refuse_writes()
@@ -386,7 +386,7 @@ static void put_writer_reason(struct value *v, const struct ls_engine_stats *s)
 /* ---- reading the table ---- */
 
 #define DEFINE_WRITE(name, put_value, argument)                                                    \
-    static void write_##name(struct value *v, __attribute__((unused)) struct ls_inputs *in)        \
+    static void write_##name(struct value *v, [[maybe_unused]] struct ls_inputs *in)               \
     {                                                                                              \
         put_value(v, argument);                                                                    \
     }

@@ -378,7 +378,7 @@ struct wsrep_stats_var *ls_wsrep_stats_get(wsrep_t *self)
 
 void ls_wsrep_stats_free(wsrep_t *self, struct wsrep_stats_var *vars)
 {
-    _Static_assert(offsetof(struct answer, vars) == 0, "the array is the answer's address");
+    static_assert(offsetof(struct answer, vars) == 0, "the array is the answer's address");
     free(vars);
 }
 

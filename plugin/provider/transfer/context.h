@@ -11,7 +11,6 @@
 #include "wsrep/os/thread.h"
 
 #include <stdatomic.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 /* The joiner's wait for an SST. Guarded by `lock`. */

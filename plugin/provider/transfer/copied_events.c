@@ -10,7 +10,7 @@
 
 void ls_copied_events_note(struct ls_provider *p, const struct ls_uuid *cluster)
 {
-    struct ls_error err = {0};
+    struct ls_error err = {};
 
     if (ls_recovery_mark_set(ls_saved_state_dir(p->data.saved), LS_MARK_EVENTS,
                              &(struct ls_gtid){*cluster, 0}, &err) != LS_OK) {
@@ -22,7 +22,7 @@ void ls_copied_events_note(struct ls_provider *p, const struct ls_uuid *cluster)
 void ls_copied_events_disable(struct ls_provider *p)
 {
     const char *dir = ls_saved_state_dir(p->data.saved);
-    struct ls_error err = {0};
+    struct ls_error err = {};
     unsigned count;
 
     if (!ls_recovery_mark_is_set(dir, LS_MARK_EVENTS)) {

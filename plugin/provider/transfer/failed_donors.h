@@ -6,7 +6,6 @@
 #include "wsrep/base/error.h"
 #include "wsrep/base/uuid.h"
 
-#include <stdbool.h>
 #include <stddef.h>
 
 struct ls_provider;

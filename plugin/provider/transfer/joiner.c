@@ -182,7 +182,7 @@ static void wait_for_space(struct ls_provider *p)
 static void wait_for_port(struct ls_provider *p)
 {
     const enum ls_script_method method = ls_script_method_of(ls_server_sst_method());
-    struct ls_error err = {0};
+    struct ls_error err = {};
 
     for (unsigned n = 0; ls_transport_reserve(p, method, &err) != LS_OK; n++) {
         if (n % PROGRESS_EVERY == 0) {
@@ -213,7 +213,7 @@ static void *ask_server(struct ls_provider *p, size_t *len)
 }
 
 /* A full disk is the likely cause, whichever side has noticed the failure. */
-static _Noreturn void abort_sst(struct ls_provider *p, const char *why)
+[[noreturn]] static void abort_sst(struct ls_provider *p, const char *why)
 {
     if (ls_engine_disk_is_low(p->server.data_dir)) {
         ls_error_log("SST failed: the disk of %s is full. It needs space for all of the donor's "
@@ -249,7 +249,7 @@ static void check_received(struct ls_provider *p, const struct ls_join *join,
  * complete. */
 static void sync_sst(const struct ls_provider *p)
 {
-    struct ls_error err = {0};
+    struct ls_error err = {};
 
     if (ls_file_sync_all(p->server.data_dir, &err) != LS_OK) {
         ls_fatal_unrecorded("the SST on disk", &err);
@@ -418,7 +418,7 @@ bool ls_joiner_discard_data(struct ls_provider *p)
     if (atomic_exchange(&p->data.diverged, true)) {
         return false;
     }
-    struct ls_error err = {0};
+    struct ls_error err = {};
     if (ls_saved_state_mark_unsafe(p->data.saved, &err) != LS_OK) {
         ls_fatal_unrecorded("that this node needs an SST", &err);
     }
@@ -517,7 +517,7 @@ static bool receive(struct ls_provider *p, const struct ls_join *join, struct as
 }
 
 /* Aborts a running server that needs an SST, and logs why IST is impossible. */
-static _Noreturn void abort_running(struct ls_provider *p, const struct ls_join *join)
+[[noreturn]] static void abort_running(struct ls_provider *p, const struct ls_join *join)
 {
     int64_t have = ls_monitor_position(&p->apply_order);
     struct ls_grastate own;
@@ -663,7 +663,7 @@ static void end_wait(struct ls_provider *p)
 static void refuse_old_cluster(struct ls_provider *p, const struct ls_uuid *group)
 {
     struct ls_gtid from;
-    struct ls_error err = {0};
+    struct ls_error err = {};
     enum ls_rc rc =
         ls_recovery_mark_read(ls_saved_state_dir(p->data.saved), LS_MARK_RESTORED, &from, &err);
 

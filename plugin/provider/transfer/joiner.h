@@ -5,7 +5,6 @@
 #include "plugin/provider/order/queue.h"
 #include "wsrep/api/wsrep_api.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 
 struct ls_provider;

@@ -38,7 +38,7 @@ static enum ls_script_method own_method(void)
 
 static int check(const struct ls_provider *p, enum ls_script_method method, char names[NAMES_SIZE])
 {
-    struct ls_outside_files files = {0};
+    struct ls_outside_files files = {};
     int error = 0;
 
     if (method != LS_SCRIPT_OTHER) {
@@ -113,7 +113,7 @@ static bool is_own(const struct ls_provider *p, const char *target)
  * directory and in .sst, so they are known before the next one. */
 static bool name_obstacles(const struct ls_provider *p)
 {
-    struct ls_outside_files files = {0};
+    struct ls_outside_files files = {};
     char staging[PATH_MAX];
     bool found = false;
 
@@ -138,7 +138,7 @@ void ls_outside_tables_begin(struct ls_provider *p)
 {
     struct ls_outside_files *own = &p->transfer->outside;
     const char *dir = p->server.data_dir;
-    struct ls_error err = {0};
+    struct ls_error err = {};
 
     ls_outside_free(own);
     if (own_method() == LS_SCRIPT_OTHER) {
@@ -164,7 +164,7 @@ void ls_outside_tables_begin(struct ls_provider *p)
  * way. */
 static void release(const struct ls_outside_file *f)
 {
-    struct ls_error err = {0};
+    struct ls_error err = {};
 
     if (f->engine != LS_OUTSIDE_INNODB) {
         ls_warn("The SST takes the table %s out of its DATA DIRECTORY or INDEX DIRECTORY. The file "
@@ -200,7 +200,7 @@ void ls_outside_tables_explain(struct ls_provider *p)
 static void sync_targets(const struct ls_outside_files *files)
 {
     char synced[PATH_MAX] = "", path[PATH_MAX];
-    struct ls_error err = {0};
+    struct ls_error err = {};
 
     for (size_t i = 0; i < files->count; i++) {
         ls_text_copy(path, sizeof(path), files->at[i].target);
@@ -216,7 +216,7 @@ static void sync_targets(const struct ls_outside_files *files)
 
 void ls_outside_tables_end(struct ls_provider *p)
 {
-    struct ls_outside_files files = {0};
+    struct ls_outside_files files = {};
     char names[NAMES_SIZE];
 
     if (!p->transfer->replaces_files) {

@@ -36,7 +36,7 @@ enum ls_rc ls_rejoin_settle(struct ls_provider *p, const char *state_dir, struct
     int64_t deadline_us = ls_clock_us() + SCRIPT_END_US;
     bool storage_open = ls_recover_storage_is_open(), logged = false;
     enum ls_kept_action action;
-    struct ls_error why = {0};
+    struct ls_error why = {};
     enum ls_rc rc;
 
     while ((rc = ls_kept_settle(&dirs, storage_open, &action, &why)) == LS_E_BUSY &&
@@ -201,8 +201,8 @@ static const char *keep_files(struct ls_provider *p, struct rejoin *r, struct ls
 
 bool ls_rejoin_takes_sst(struct ls_provider *p, const struct ls_join *join)
 {
-    struct ls_error err = {0};
-    struct rejoin r = {0};
+    struct ls_error err = {};
+    struct rejoin r = {};
 
     if (atomic_load(&p->state.storage_up) || join->bootstrap) {
         return false;
@@ -236,7 +236,7 @@ bool ls_rejoin_takes_sst(struct ls_provider *p, const struct ls_join *join)
 void ls_rejoin_begin(struct ls_provider *p)
 {
     struct ls_kept_dirs dirs = {p->server.data_dir, ls_saved_state_dir(p->data.saved)};
-    struct ls_error err = {0};
+    struct ls_error err = {};
     char why[sizeof(err.text) + 64];
 
     if (!p->transfer->linked) {

@@ -253,7 +253,7 @@ void ls_requests_deliver(struct ls_provider *p, const struct ls_entry *e)
 {
     struct ls_sst_request r;
     struct ls_donor_choice choice;
-    struct ls_error err = {0};
+    struct ls_error err = {};
     bool chosen = false;
 
     if (ls_node_is_past(p, e)) {

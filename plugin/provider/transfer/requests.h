@@ -5,7 +5,6 @@
 
 #include "plugin/provider/node/node.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 
 struct ls_provider;

@@ -11,8 +11,6 @@
 #ifndef LS_PROVIDER_TRANSFER_SST_STATE_H
 #define LS_PROVIDER_TRANSFER_SST_STATE_H
 
-#include <stdbool.h>
-
 enum ls_sst_state {
     LS_SST_IDLE = 0,
     LS_SST_ASKING,  /* the request is not ordered yet */

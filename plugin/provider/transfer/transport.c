@@ -108,7 +108,7 @@ void ls_transport_tick(struct ls_provider *p)
 {
     struct ls_sst_transport *t = &p->transfer->transport;
     struct ls_engine *e = atomic_load(&t->active) ? ls_node_use_engine(p) : NULL;
-    struct ls_error err = {0};
+    struct ls_error err = {};
 
     if (e == NULL) {
         return;
@@ -131,7 +131,7 @@ void ls_transport_tick(struct ls_provider *p)
 
 static uint32_t wanted_methods(const struct ls_provider_settings *s)
 {
-    struct ls_error err = {0};
+    struct ls_error err = {};
     uint32_t methods = s->sst_transport == LS_SST_TRANSPORT_GROUP ? LS_SCRIPT_ALL : 0;
 
     if (s->sst_transport == LS_SST_TRANSPORT_AUTO && s->tls &&
@@ -293,7 +293,7 @@ bool ls_transport_begin_donor(struct ls_provider *p, const struct ls_item *item,
     struct ls_net_sst_id id = {d->joiner, d->joiner_incarnation, item->index, false};
     struct ls_script_request parsed;
     struct ls_address listening;
-    struct ls_error err = {0};
+    struct ls_error err = {};
     enum ls_rc rc = LS_E_NOTFOUND;
 
     if (atomic_load(&p->transfer->transport.active)) {
@@ -378,7 +378,7 @@ void ls_transport_begin_joiner(struct ls_provider *p, const void *request, size_
 {
     struct ls_sst_wait *w = &p->transfer->sst;
     struct ls_script_request parsed;
-    struct ls_error err = {0};
+    struct ls_error err = {};
     bool carried = ls_script_parse(request, size, &parsed);
 
     ls_mutex_lock(&p->lock);

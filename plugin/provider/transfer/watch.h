@@ -6,7 +6,6 @@
 #include "sst/transport/meter.h"
 #include "wsrep/base/uuid.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 
 struct ls_provider;

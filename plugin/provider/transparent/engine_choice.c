@@ -79,7 +79,7 @@ static enum ls_engine_policy asked_of(struct ls_provider *p)
 static void keep(struct ls_provider *p, enum ls_engine_policy now)
 {
     enum ls_engine_policy kept = LS_ENGINES_UNSET;
-    struct ls_error err = {0};
+    struct ls_error err = {};
     const enum ls_rc rc = read_kept(p, &kept, NULL);
 
     if (kept == now && (rc == LS_OK || (rc == LS_E_NOTFOUND && asked_of(p) == now))) {
@@ -121,7 +121,7 @@ void ls_engine_choice_follow(struct ls_provider *p)
 enum ls_engine_policy ls_engine_choice_seed(struct ls_provider *p)
 {
     enum ls_engine_policy value = asked_of(p);
-    struct ls_error err = {0};
+    struct ls_error err = {};
     const enum ls_rc rc = read_kept(p, &value, &err);
 
     if (rc != LS_OK && rc != LS_E_NOTFOUND) {

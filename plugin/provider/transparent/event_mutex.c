@@ -12,7 +12,7 @@
 #include <stdlib.h>
 
 static ls_mutex mutex = LS_MUTEX_STATIC;
-static _Thread_local bool holds_mutex;
+static thread_local bool holds_mutex;
 static _Atomic uint64_t changes;
 static _Atomic int64_t disabled_seqno, disabled_us;
 

@@ -4,7 +4,6 @@
 #ifndef LS_PROVIDER_TRANSPARENT_EVENT_MUTEX_H
 #define LS_PROVIDER_TRANSPARENT_EVENT_MUTEX_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -24,7 +24,7 @@ static bool is_own_statement(struct ls_piece events)
     static const char *const beginnings[] = {
         "CREATE TABLE IF NOT EXISTS " TABLE " (", "INSERT INTO " TABLE " VALUES ",
         "UPDATE " TABLE " SET ", "DELETE FROM " TABLE " WHERE "};
-    struct ls_rewrite_query query = {0};
+    struct ls_rewrite_query query = {};
     bool is_own = false;
 
     if (!ls_rewrite_read(events.data, events.len, &query)) {
@@ -53,7 +53,7 @@ static void note_table(void *ctx, const struct ls_row_event *e)
 
 bool ls_event_records_are_only_change(uint32_t flags, struct ls_piece events)
 {
-    struct tables t = {0};
+    struct tables t = {};
 
     if (ls_ws_is_fragment(flags) || events.len == 0 || events.len > RECORD_BYTES_MAX ||
         memmem(events.data, events.len, LS_EVENT_TABLE, strlen(LS_EVENT_TABLE)) == NULL) {

@@ -18,7 +18,7 @@ bool ls_node_transparent_is_possible(void)
 
 bool ls_node_transparent_seed(struct ls_provider *p)
 {
-    struct ls_error err = {0};
+    struct ls_error err = {};
     struct ls_gtid last;
     const enum ls_rc rc =
         ls_recovery_mark_read(ls_saved_state_dir(p->data.saved), LS_MARK_TRANSPARENT, &last, &err);

@@ -7,7 +7,6 @@
 #ifndef LS_PROVIDER_TRANSPARENT_ID_STEPS_H
 #define LS_PROVIDER_TRANSPARENT_ID_STEPS_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 struct ls_provider;

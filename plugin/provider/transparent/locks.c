@@ -204,7 +204,7 @@ void ls_locks_connected(struct ls_provider *p, const struct ls_config *admission
     const struct ls_lock_view view = {.transparent_since = admission->plan.transparent_since};
 
     ls_mutex_lock(&p->locks->lock);
-    ls_lock_requests_view(&p->locks->requests, &(struct ls_entry){0}, &view, NULL);
+    ls_lock_requests_view(&p->locks->requests, &(struct ls_entry){}, &view, NULL);
     start_killer(p->locks);
     ls_locks_unlock(p);
 }

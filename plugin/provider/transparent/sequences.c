@@ -151,7 +151,7 @@ void ls_sequences_deliver_view(struct ls_provider *p, int64_t seqno, const struc
  * request in flight. */
 static void reset(struct ls_sequence_slot *slot)
 {
-    slot->range = (struct ls_range){0};
+    slot->range = (struct ls_range){};
     if (slot->request.state == LS_REQUEST_SENT) {
         answer(slot, LS_REQUEST_LOST, 0);
     }

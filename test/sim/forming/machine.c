@@ -20,7 +20,7 @@ static void find(struct world *w, const char *oracle)
 static enum ls_forming_kind judge(const struct world *w, const struct disk *d)
 {
     const struct ls_gtid none = {.seqno = LS_SEQNO_UNDEFINED};
-    struct ls_uuid group = {0};
+    struct ls_uuid group = {};
     struct ls_start_plan plan;
 
     memcpy(&group, &d->cluster, sizeof(d->cluster));
@@ -99,7 +99,7 @@ static bool is_alive(const struct world *w, unsigned i, unsigned j)
 void machine_notice(struct world *w, unsigned i, unsigned j)
 {
     if (!is_alive(w, i, j)) {
-        w->machines[i].links[j] = (struct link){0};
+        w->machines[i].links[j] = (struct link){};
     }
 }
 
@@ -144,7 +144,7 @@ static struct ls_forming_place place_at(const struct machine *m, unsigned i, uns
 static struct ls_forming_step decide(struct world *w, unsigned i)
 {
     struct machine *m = &w->machines[i];
-    struct ls_forming_place places[MACHINES] = {0};
+    struct ls_forming_place places[MACHINES] = {};
     unsigned count = m->listed;
 
     for (unsigned k = 0; k < count; k++) {

@@ -36,7 +36,7 @@ static void read_files(struct machine *m)
     struct ls_start_files *f = &m->ev.files;
     const struct ls_core_log log = ls_disk_core_log(&m->v.disk);
     const struct ls_log_pos base = ls_disk_base(&v->disk);
-    struct ls_config c = {0};
+    struct ls_config c = {};
     bool fits = false;
 
     *f = (struct ls_start_files){
@@ -129,7 +129,7 @@ static void decide(struct machine *m, bool bootstrap)
     m->plan.remembers = m->plan.remembers || m->world->plant == PLANT_KEEP_ADDRESSES;
     m->plan.in_place = m->plan.in_place || m->world->plant == PLANT_TRUST_MACHINE;
     if (m->world->plant == PLANT_TRUST_AHEAD) {
-        m->plan.ahead = (struct ls_ahead){0};
+        m->plan.ahead = (struct ls_ahead){};
     }
     m->world->plans[m->plan.action]++;
     sites_trace(m, "%s: plan %u, reason %u. %s", bootstrap ? "bootstraps" : "starts",
@@ -146,10 +146,10 @@ static void carry_out(struct machine *m)
         v->disk.db = db;
         v->member_group = v->member_epoch = ls_uuid_zero;
         v->epoch = 0;
-        v->home = (struct ls_start_home){0};
-        v->met = (struct ls_start_met){0};
+        v->home = (struct ls_start_home){};
+        v->met = (struct ls_start_met){};
         v->refused_seqno = v->ahead_seqno = 0;
-        v->ahead = (struct ls_ahead){0};
+        v->ahead = (struct ls_ahead){};
     } else if (m->plan.ahead.term != 0) {
         v->ahead = m->plan.ahead;
         v->ahead_seqno = m->plan.position.seqno;
@@ -184,7 +184,7 @@ static uint64_t known_index(const struct machine *m)
 static void create_core(struct machine *m)
 {
     struct ls_disk *d = &m->v.disk;
-    struct ls_error err = {0};
+    struct ls_error err = {};
     struct ls_core_start s = {
         .me = {.id = d->id, .incarnation = d->incarnation, .weight = 1, .proto_app = 4},
         .term = d->term,

@@ -250,7 +250,7 @@ static void cut_power(struct machine *m)
 {
     struct sites *w = m->world;
     struct machine *chosen = across(across(m));
-    struct volume earlier = {0};
+    struct volume earlier = {};
 
     if (m == chosen || m->core == NULL || !m->reported || !m->has_data) {
         return;

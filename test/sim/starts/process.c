@@ -242,7 +242,7 @@ static void welcome(struct machine *m, const struct ls_action *a)
     m->v.unsafe = m->world->mistakes && c->count > 1;
     m->v.saved = LS_SAVED_OURS;
     m->v.stored_id = ls_uuid_zero;
-    m->v.ahead = (struct ls_ahead){0};
+    m->v.ahead = (struct ls_ahead){};
     sites_trace(m, "is admitted at seqno %lld of %s, %s", (long long)m->joined.seqno,
                 LS_UUID_STR(&c->group), m->has_data ? "with its data" : "and needs an SST");
 }
@@ -449,7 +449,7 @@ void process_kill(struct machine *m)
     for (int i = 0; i < MACHINES; i++) {
         struct machine *peer = &m->world->machines[i];
         if (m->peers[i].up) {
-            m->peers[i] = peer->peers[m->address] = (struct ls_start_peer){0};
+            m->peers[i] = peer->peers[m->address] = (struct ls_start_peer){};
             peer_event(peer, m, LS_EV_PEER_DOWN);
         }
     }

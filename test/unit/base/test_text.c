@@ -53,7 +53,7 @@ static void utf16_is_recognised(void **state)
 
 static void the_nearest_name_is_offered(void **state)
 {
-    char huge[LS_TEXT_DISTANCE_MAX_BYTES + 2] = {0};
+    char huge[LS_TEXT_DISTANCE_MAX_BYTES + 2] = {};
 
     (void)state;
     assert_int_equal(ls_text_distance("gcache.szie", "gcache.size"), 1);

@@ -77,7 +77,7 @@ static void test_a_full_ring_forgets_values_and_not_tables(void **state)
 
 static void test_a_large_set_keeps_its_tables(void **state)
 {
-    struct ls_fill_set set = {0};
+    struct ls_fill_set set = {};
 
     for (uint64_t i = 0; i < 20; i++) {
         ls_fill_set_add(&set, (struct ls_parent_value){1 + i % 2, 1 + i % 10});

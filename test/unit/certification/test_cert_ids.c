@@ -80,7 +80,7 @@ static void only_inserts_into_the_same_table_count(void **state)
 
     for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
         struct ls_id_history *h = calloc(1, sizeof(*h));
-        struct ls_id_tables mine = {0};
+        struct ls_id_tables mine = {};
 
         for (size_t k = 0; k < 2 && rows[i].mine[k] != 0; k++) {
             ls_id_tables_add(&mine, rows[i].mine[k]);

@@ -92,7 +92,7 @@ static void test_table(void **state)
         const struct row *r = &rows[i];
         const struct ls_table_traits table = table_of(r->has, r->to_parents, r->from_children);
         const struct ls_table_write write = write_of(r->write);
-        const struct ls_order order = order_of((struct ls_write_facts){0}, table, r->write);
+        const struct ls_order order = order_of((struct ls_write_facts){}, table, r->write);
 
         if (order.alone != r->alone || order.removes != r->removes ||
             ls_write_fills(table.links.to_parents, &write) != r->fills) {
@@ -112,7 +112,7 @@ static void test_only_listed_traits_are_plain(void **state)
                          (trait & (KEYED | LS_TRAIT_FULLTEXT | LS_TRAIT_VIRTUAL_INDEX |
                                    LS_TRAIT_SPATIAL | LS_TRAITS_OF_FORMULAS)) != 0);
     }
-    assert_false(ls_table_is_plain(&(struct ls_table_traits){0}));
+    assert_false(ls_table_is_plain(&(struct ls_table_traits){}));
     assert_false(ls_table_is_plain(&(struct ls_table_traits){.has = KEYED}));
 }
 

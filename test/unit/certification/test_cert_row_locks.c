@@ -41,7 +41,7 @@ static void post(struct ls_row_posts *posts, const struct ls_row_locks *set)
 
 static void post_lock(struct ls_row_posts *posts, bool is_read, uint64_t row)
 {
-    struct ls_row_locks set = {0};
+    struct ls_row_locks set = {};
 
     lock(&set, is_read, row, 0);
     post(posts, &set);
@@ -65,8 +65,8 @@ static void test_pairs(void **state)
     };
 
     for (size_t i = 0; i < sizeof(pairs) / sizeof(pairs[0]); i++) {
-        struct ls_row_posts posts = {0};
-        struct ls_row_locks before = {0}, after = {0};
+        struct ls_row_posts posts = {};
+        struct ls_row_locks before = {}, after = {};
 
         lock(&before, pairs[i].own_reads, pairs[i].own_row, posts.count);
         lock(&after, READ, 99, posts.count);
@@ -84,8 +84,8 @@ static void test_pairs(void **state)
 
 static void test_a_later_check_sees_later_posts(void **state)
 {
-    struct ls_row_posts posts = {0};
-    struct ls_row_locks own = {0};
+    struct ls_row_posts posts = {};
+    struct ls_row_locks own = {};
 
     post_lock(&posts, READ, FIRST);
     lock(&own, READ, FIRST, posts.count);
@@ -101,8 +101,8 @@ static void test_a_later_check_sees_later_posts(void **state)
 static void test_limits_miss_nothing(void **state)
 {
     const uint64_t rows = 2 * (uint64_t)LS_ROW_LOCKS_NAMED_MAX;
-    struct ls_row_posts posts = {0};
-    struct ls_row_locks many = {0}, old = {0};
+    struct ls_row_posts posts = {};
+    struct ls_row_locks many = {}, old = {};
 
     for (uint64_t row = 1; row <= rows; row++) {
         lock(&many, WRITE, row, 0);

@@ -46,7 +46,7 @@ static void append(struct key *key, const void *bytes, size_t len)
 
 static struct row random_row(struct ls_prng *prng)
 {
-    struct row row = {0};
+    struct row row = {};
 
     for (size_t part = 0; part < PARTS; part++) {
         size_t len = ls_prng_below(prng, TEXT_MAX + 1);
@@ -63,7 +63,7 @@ static struct key trimmed_key(const struct ls_index *index, const struct kind *c
                               const struct row *row, struct ls_prng *prng)
 {
     struct ls_key_shape shape = ls_key_shape_of(index);
-    struct key key = {.len = 1}, out = {0};
+    struct key key = {.len = 1}, out = {};
 
     for (size_t part = 0; part < PARTS; part++) {
         const struct kind *kind = of[part] != NULL ? of[part] : &kinds[0];
@@ -115,7 +115,7 @@ static void test_random_indexes(void **state)
 static struct key trimmed_text(uint16_t collation, struct key key)
 {
     static struct ls_index index = {.part_count = 1, .parts = {{.type = LS_TYPE_VARCHAR}}};
-    struct key out = {0};
+    struct key out = {};
 
     index.parts[0].collation = collation;
     struct ls_key_shape shape = ls_key_shape_of(&index);

@@ -65,8 +65,7 @@ static void test_when_the_loop_yields(void **state)
     };
 
     for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
-        if (ls_batch_yields(&rows[i].batch, &(struct ls_yield_account){0}, CPUS) !=
-            rows[i].yields) {
+        if (ls_batch_yields(&rows[i].batch, &(struct ls_yield_account){}, CPUS) != rows[i].yields) {
             fail_msg("%s", rows[i].name);
         }
     }
@@ -96,7 +95,7 @@ static int count_yields(struct yielder *y, int batches, int64_t takes_us, uint32
 
 static void test_long_queries_pause_the_yields(void **state)
 {
-    struct yielder y = {0};
+    struct yielder y = {};
 
     assert_int_equal(count_yields(&y, 100, 10 * SYNC_US, 1), 2);
     y.now_us += LS_YIELD_PAUSE_US - 1;
@@ -107,7 +106,7 @@ static void test_long_queries_pause_the_yields(void **state)
 
 static void test_past_gains_pay_only_for_a_few_losses(void **state)
 {
-    struct yielder y = {0};
+    struct yielder y = {};
 
     assert_int_equal(count_yields(&y, 10000, SYNC_US, 4), 10000);
     assert_int_equal(count_yields(&y, 100, 10 * SYNC_US, 0), 5);

@@ -122,7 +122,7 @@ static void change(struct machine *k, struct ls_prng *rng, struct ls_config *nex
 static void test_histories(void **state)
 {
     for (uint64_t seed = 1; seed <= 100; seed++) {
-        struct machine machines[MACHINES] = {0};
+        struct machine machines[MACHINES] = {};
         struct ls_prng rng;
 
         ls_prng_seed(&rng, seed);

@@ -57,7 +57,7 @@ static void step(struct leader *l, struct ls_event ev)
 static void ask_to_join(struct leader *l, struct ls_lineage joiner)
 {
     struct ls_msg sent = {.type = LS_MSG_JOIN, .flags = LS_JOIN_LINEAGE}, received;
-    struct ls_wire_decoder decoder = {0};
+    struct ls_wire_decoder decoder = {};
     struct ls_frame frame;
     uint8_t bytes[4096];
     uint32_t payload;
@@ -81,7 +81,7 @@ static void ask_to_join(struct leader *l, struct ls_lineage joiner)
 /* The result for the joiner; a proven one must get the log from the bootstrap on. */
 static int answer(struct ls_lineage first, struct ls_lineage joiner)
 {
-    struct leader l = {0};
+    struct leader l = {};
 
     ls_disk_init(&l.disk, 100);
     struct ls_core_start start = {.me = {.id = {{1}}, .incarnation = 1, .weight = 1},

@@ -149,7 +149,7 @@ static void test_removed_node_is_not_needed(void **state)
 
 static void test_replica_is_not_needed(void **state)
 {
-    struct ls_restart_statement s = {0};
+    struct ls_restart_statement s = {};
 
     begin(3);
     config.members[2].replica = 1;

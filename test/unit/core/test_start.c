@@ -95,14 +95,14 @@ static struct ls_start_files files_of(unsigned t)
     if (has(t, NO_IDENTITY | NO_LOG)) {
         f.identity = LS_FOUND_MISSING;
         f.member_group = f.member_epoch = ls_uuid_zero;
-        f.home = (struct ls_start_home){0};
+        f.home = (struct ls_start_home){};
         f.durable_index = 0;
         f.paused_seqno = 0;
         f.listed = f.alone = f.left = false;
     }
     if (has(t, NO_LOG)) {
         f.group = ls_uuid_zero;
-        f.last = (struct ls_log_pos){0};
+        f.last = (struct ls_log_pos){};
         f.last_commit = LS_SEQNO_UNDEFINED;
     }
     return f;

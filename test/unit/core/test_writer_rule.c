@@ -155,7 +155,7 @@ static void test_each_reason_has_a_text(void **state)
 
 static void test_history(void **state)
 {
-    struct ls_writer_history h = {0};
+    struct ls_writer_history h = {};
     int64_t now_us = LONG_US;
 
     for (int i = 0; i < 20; i++) { /* rolling restarts */

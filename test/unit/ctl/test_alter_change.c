@@ -159,7 +159,7 @@ static void spells_out_utf8(void **state)
         struct ls_edit c = {.upto = cases[i][0]};
 
         ls_charsets_spell_utf8(&c, s, "@");
-        char *changed = ls_edit_finish(&c, s.end, &(size_t){0});
+        char *changed = ls_edit_finish(&c, s.end, &(size_t){});
         assert_string_equal(changed != NULL ? changed : cases[i][0], cases[i][cases[i][1] != NULL]);
         free(changed);
     }

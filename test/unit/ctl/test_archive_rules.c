@@ -110,8 +110,8 @@ static void test_prune_log(void **state)
         {"a damaged timeline", "1 0", 350, 350, {LS_RELATION_DIFFERS, true, false}, false, 2, 2},
         {"that another replaces", "1 0", 350, 350, {LS_RELATION_DIFFERS, true, true}, false, 4, 2},
     };
-    struct ls_log_part parts[4] = {0};
-    struct ls_piece_id ids[4] = {0};
+    struct ls_log_part parts[4] = {};
+    struct ls_piece_id ids[4] = {};
     struct ls_log_files log = {.parts = parts, .count = 4};
     struct ls_pieces pieces = {ids, 4};
 
@@ -213,7 +213,7 @@ static void test_policy_of_a_released_archive(void **state)
 
 static void test_default_removes_nothing(void **state)
 {
-    struct ls_backups none = {0}, list = backups_of("100 1");
+    struct ls_backups none = {}, list = backups_of("100 1");
     struct ls_policy fresh = ls_policy_derive(&none, NOW_S),
                      by_hand = ls_policy_derive(&none, NOW_S);
 

@@ -15,8 +15,8 @@ static enum ls_rc accept_change(void *ctx, const struct ls_change *c, struct ls_
 
 static void append_event(struct fixture *f, uint8_t type)
 {
-    uint8_t payload[LS_WS_HEADER_SIZE + LS_EVENT_HEADER] = {LS_WS_VERSION, [DATA_SIZE_AT] =
-                                                                               LS_EVENT_HEADER};
+    uint8_t payload[LS_WS_HEADER_SIZE + LS_EVENT_HEADER] = {LS_WS_VERSION,
+                                                            [DATA_SIZE_AT] = LS_EVENT_HEADER};
     struct ls_entry e = fixture_entry(&f->tail, sizeof(payload), 1);
 
     payload[LS_WS_HEADER_SIZE + LS_EVENT_TYPE_AT] = type;
@@ -35,7 +35,7 @@ static void an_unknown_event_is_an_error(void **state)
     struct fixture *f = *state;
     struct ls_log_place place;
     struct ls_history h = {.transaction = {.parts = &place, .part_count = 1}};
-    struct ls_error err = {0};
+    struct ls_error err = {};
     struct ls_entry e;
 
     fixture_open(f);

@@ -21,7 +21,7 @@ static void assert_filtered(const char *lines, const char *wanted)
                                  "%s WHERE id = %d\0pending";
     LS_AUTO_BY(ls_log_filter_free) struct ls_log_filter *f = ls_log_filter_new();
     LS_AUTO char *copy = ls_ctl_format("%s", lines);
-    LS_AUTO_BUF struct ls_ctl_buf out = {0};
+    LS_AUTO_BUF struct ls_ctl_buf out = {};
 
     ls_log_filter_learn(f, provider, sizeof(provider), true);
     ls_log_filter_learn(f, server, sizeof(server), false);
@@ -66,7 +66,7 @@ static void test_log_loses_values(void **state)
 static void assert_blockers(const char *answer, const char *wanted)
 {
     LS_AUTO char *text = ls_ctl_format("%s", answer);
-    LS_AUTO_BUF struct ls_ctl_buf found = {0};
+    LS_AUTO_BUF struct ls_ctl_buf found = {};
     json_auto_t *all = json_array();
 
     for (char *quote = text; (quote = strchr(quote, '\'')) != NULL;) {

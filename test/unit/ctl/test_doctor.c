@@ -15,7 +15,7 @@ static void expect_findings(const char *status, const char *wanted)
     struct ls_ctl_node *n = ls_ctl_node_new("db1:3306");
     struct ls_ctl_cluster c = {.nodes = &n, .count = 1};
     struct ls_doctor d = {.cluster = &c, .findings = json_array()};
-    struct ls_ctl_buf found = {0};
+    struct ls_ctl_buf found = {};
 
     n->mysql = mysql_init(NULL);
     n->provider = LS_CTL_GALERA;
@@ -23,7 +23,7 @@ static void expect_findings(const char *status, const char *wanted)
     n->variables = json_pack("{s:s,s:s}", "wsrep_slave_threads", "4", "wsrep_provider_options",
                              "gcache.size = 128M; ");
     assert_non_null(n->status);
-    ls_doctor_run(&d, ls_doctor_speed_checks, &(struct ls_ctl_list){0});
+    ls_doctor_run(&d, ls_doctor_speed_checks, &(struct ls_ctl_list){});
     for (size_t i = 0; i < json_array_size(d.findings); i++) {
         ls_ctl_buf_add(&found, "%s%s", i > 0 ? " " : "",
                        ls_ctl_json_get(json_array_get(d.findings, i), "check"));
@@ -110,7 +110,7 @@ static size_t count_differences(const char *collations)
         nodes[i]->provider = LS_CTL_GALERA;
     }
     nodes[1]->variables = json_pack("{s:s}", "character_set_collations", collations);
-    ls_doctor_run(&d, ls_doctor_nodes_checks, &(struct ls_ctl_list){0});
+    ls_doctor_run(&d, ls_doctor_nodes_checks, &(struct ls_ctl_list){});
     for (size_t i = 0; i < json_array_size(d.findings); i++) {
         count += strstr(ls_ctl_json_get(json_array_get(d.findings, i), "fix"),
                         "character_set_collations=''") != NULL;

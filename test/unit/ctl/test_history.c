@@ -67,7 +67,7 @@ static enum ls_fate decide(struct ls_fates *f, int64_t seqno, uint32_t flags, bo
 
 static void errors_count_up_to_the_cut(void **state)
 {
-    struct ls_fates f = {0};
+    struct ls_fates f = {};
 
     report(&f, 1, (struct ls_outcome){LS_OUTCOME_FAILED, 5, 1051, ""});
     report(&f, 0, (struct ls_outcome){LS_OUTCOME_FAILED, 5, 1146, ""});
@@ -95,7 +95,7 @@ static void errors_count_up_to_the_cut(void **state)
 
 static void rows_wait_for_the_cut_or_a_vote(void **state)
 {
-    struct ls_fates f = {0};
+    struct ls_fates f = {};
 
     assert_int_equal(decide(&f, 5, 0, false), LS_FATE_OPEN);
     assert_int_equal(decide(&f, 5, 0, true), LS_FATE_COMMITTED);
@@ -112,7 +112,7 @@ static void rows_wait_for_the_cut_or_a_vote(void **state)
 
 static void a_statement_follows_its_first_clearance(void **state)
 {
-    struct ls_fates f = {0};
+    struct ls_fates f = {};
 
     clear(&f, 5, LS_WORD_SKIP);
     clear(&f, 5, LS_WORD_EXECUTE);
@@ -234,7 +234,7 @@ static void only_known_statements_keep_the_columns(void **state)
 
 static void assert_masked(const char *text, const char *wanted)
 {
-    struct ls_ctl_buf b = {0};
+    struct ls_ctl_buf b = {};
 
     ls_words_add_masked(&b, &(struct ls_logged_sql){text, strlen(text), ""}, 60);
     assert_string_equal(b.text, wanted);

@@ -43,7 +43,7 @@ static void add_setting(struct ls_ctl_buf *b, const char *line)
 
 static char *settings_in(FILE *file)
 {
-    struct ls_ctl_buf b = {0};
+    struct ls_ctl_buf b = {};
     char line[LINE_SIZE];
 
     assert_non_null(file);

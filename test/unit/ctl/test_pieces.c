@@ -51,7 +51,7 @@ static void put(uint64_t base, uint64_t end, uint32_t writer)
 /* "BASE-END" for each piece, and "gap" before one that does not follow. */
 static void assert_timeline(const char *wanted)
 {
-    struct ls_ctl_buf found = {0};
+    struct ls_ctl_buf found = {};
     struct ls_pieces p;
 
     assert_int_equal(ls_pieces_list(bucket, 1, &p, &err), LS_OK);

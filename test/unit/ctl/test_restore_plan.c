@@ -24,7 +24,7 @@ static void test_dir(void **state)
 
     for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
         enum ls_restore_action action = LS_RESTORE_CREATE;
-        struct ls_error err = {0};
+        struct ls_error err = {};
         enum ls_rc rc = ls_restore_plan_dir(&rows[i].facts, &action, &err);
 
         if (rows[i].refusal != NULL ? rc == LS_OK || strstr(err.text, rows[i].refusal) == NULL
@@ -54,7 +54,7 @@ static void test_table(void **state)
 
     for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
         enum ls_restore_action action = LS_RESTORE_CREATE;
-        struct ls_error err = {0};
+        struct ls_error err = {};
         enum ls_rc rc = ls_restore_plan_table(&rows[i].facts, &action, &err);
 
         if (rows[i].refusal != NULL ? rc == LS_OK || strstr(err.text, rows[i].refusal) == NULL

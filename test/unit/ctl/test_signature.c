@@ -59,7 +59,7 @@ static void published_examples(void **state)
 
 static void all_but_unreserved_characters_are_escaped(void **state)
 {
-    struct ls_ctl_buf text = {0};
+    struct ls_ctl_buf text = {};
 
     ls_signature_escape(&text, "aZ9-_.~+/= %&\xc3\xa4");
     assert_string_equal(text.text, "aZ9-_.~%2B%2F%3D%20%25%26%C3%A4");

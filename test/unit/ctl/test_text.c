@@ -16,7 +16,7 @@ static void expect_text(struct ls_ctl_buf *b, const char *wanted)
 static void test_sql_escapes_by_context(void **state)
 {
     const char *name = "a`b'c\\%s";
-    struct ls_ctl_buf b = {0};
+    struct ls_ctl_buf b = {};
 
     ls_ctl_buf_sql(&b, "`%s` '%s' %s", name, name, "x = 'y'");
     expect_text(&b, "`a``b'c\\%s` 'a`b''c\\\\%s' x = 'y'");
@@ -30,7 +30,7 @@ static void test_sql_escapes_by_context(void **state)
 
 static void test_shell_words(void **state)
 {
-    struct ls_ctl_buf b = {0};
+    struct ls_ctl_buf b = {};
 
     ls_ctl_buf_shell(&b, "/var/lib/mysql");
     expect_text(&b, "/var/lib/mysql");
@@ -51,7 +51,7 @@ static void test_safe_for_a_terminal(void **state)
         {"\xed\xa0\x80", "\\xed\\xa0\\x80"}, /* a surrogate */
         {"\xe2\x82", "\\xe2\\x82"},          /* cut short */
     };
-    struct ls_ctl_buf b = {0};
+    struct ls_ctl_buf b = {};
 
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
         ls_ctl_buf_safe(&b, cases[i][0], strlen(cases[i][0]));

@@ -29,7 +29,7 @@ static void test_limit(void **state)
 static void test_lost_connection(void **state)
 {
     struct ls_wait wait = ls_wait_begin(LS_WAIT_FOREVER, 1);
-    struct ls_ctl_node unconnected = {0};
+    struct ls_ctl_node unconnected = {};
 
     assert_false(ls_wait_for_node(&wait, &unconnected));
     assert_int_equal(wait.end, LS_E_CLOSED);

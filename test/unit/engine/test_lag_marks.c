@@ -19,7 +19,7 @@ static int64_t current_at(struct ls_lag_marks *m, int64_t applied)
 
 static void test_idle_busy_and_cut_off(void **state)
 {
-    struct ls_lag_marks m = {0};
+    struct ls_lag_marks m = {};
 
     add(&m, 100, 7);
     assert_int_equal(current_at(&m, 6), 0);
@@ -37,7 +37,7 @@ static void test_idle_busy_and_cut_off(void **state)
 
 static void test_new_leader_with_a_shorter_log(void **state)
 {
-    struct ls_lag_marks m = {0};
+    struct ls_lag_marks m = {};
 
     add(&m, 100, 20);
     add(&m, 200, 18);
@@ -47,7 +47,7 @@ static void test_new_leader_with_a_shorter_log(void **state)
 static void test_long_backlog(void **state)
 {
     const int64_t total = 72000; /* the marks of an hour; each one's time is its seqno */
-    struct ls_lag_marks m = {0};
+    struct ls_lag_marks m = {};
 
     for (int64_t i = 1; i <= total; i++) {
         add(&m, i, i);

@@ -44,7 +44,7 @@ static void test_levels(void **state)
 /* The free GiB of every tenth minute, up to a 0. */
 static uint32_t minutes_left(const unsigned *samples)
 {
-    struct disk_trend t = {0};
+    struct disk_trend t = {};
     uint32_t seconds = 0;
 
     for (int64_t minute = 0; samples[minute / 10] != 0; minute++) {

@@ -23,7 +23,7 @@
  */
 static void check(const char *changes, const char *wanted)
 {
-    static const struct ls_health_policy policy = {0};
+    static const struct ls_health_policy policy = {};
     struct ls_health_sample *s = ls_health_sample_create();
     json_t *report = json_object(), *problem;
     char text[4000], got[1000] = "";

@@ -15,7 +15,7 @@
 static const char *_Atomic held_dir;
 static atomic_bool stalls, fails;
 static atomic_int waiting, passes;
-static _Thread_local bool in_entry; /* the last write was a whole slice */
+static thread_local bool in_entry; /* the last write was a whole slice */
 
 static bool is_background(void)
 {

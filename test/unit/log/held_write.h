@@ -3,8 +3,6 @@
 #ifndef LS_TEST_LOG_HELD_WRITE_H
 #define LS_TEST_LOG_HELD_WRITE_H
 
-#include <stdbool.h>
-
 /* Files below dir ("": all) stop at the second slice of each large entry. The log takes such a
  * write for one that makes progress, however long the test waits, unless it is `stalled`. */
 void held_write_hold(const char *dir, bool stalled);

@@ -50,7 +50,7 @@ enum ls_rc long_try_open(struct fixture *f, struct ls_log_options how, struct ls
 
 void long_open(struct fixture *f, struct ls_log_options how)
 {
-    struct ls_error err = {0};
+    struct ls_error err = {};
 
     if (long_try_open(f, how, &err) != LS_OK) {
         fail_msg("open: %s", err.text);

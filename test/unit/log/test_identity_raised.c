@@ -12,7 +12,7 @@
 static struct ls_identity load(struct fixture *f, struct ls_identity_file **file)
 {
     struct ls_identity id;
-    struct ls_error err = {0};
+    struct ls_error err = {};
     enum ls_rc state;
 
     assert_int_equal(ls_identity_open(f->dir, file, &id, &state, &err), LS_OK);
@@ -24,7 +24,7 @@ static void store(struct fixture *f, uint16_t raised_to)
 {
     struct ls_identity_file *file;
     struct ls_identity id = load(f, &file);
-    struct ls_error err = {0};
+    struct ls_error err = {};
 
     id.id.b[0] = 1;
     id.raised_to = raised_to;

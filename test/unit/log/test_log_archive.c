@@ -10,7 +10,7 @@
 #include <string.h>
 
 #define SEGMENTS 30
-#define PLAIN ((struct ls_log_options){0})
+#define PLAIN ((struct ls_log_options){})
 #define IN_A_PAYLOAD 20000
 
 static struct ls_log_options recent(int64_t position)

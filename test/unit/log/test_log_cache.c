@@ -53,7 +53,7 @@ static void test_a_burst_is_evicted_and_stays_readable(void **state)
     struct fixture *f = *state;
     struct statfs fs;
 
-    long_open(f, (struct ls_log_options){0});
+    long_open(f, (struct ls_log_options){});
     long_fill(f, SEGMENTS, LS_VERDICT_PASS);
     long_check(f); /* maps the pages */
     assert_int_equal(evict_all(f, UINT64_MAX), 3);
@@ -71,7 +71,7 @@ static void test_what_is_needed_stays(void **state)
     struct ls_log_pin *pin;
     struct ls_entry e;
 
-    long_open(f, (struct ls_log_options){0});
+    long_open(f, (struct ls_log_options){});
     long_fill(f, 2, LS_VERDICT_PASS);
     uint64_t second = f->tail.index + 1;
     long_fill(f, SEGMENTS, LS_VERDICT_PASS);
@@ -88,7 +88,7 @@ static void test_ordinary_load_is_left_to_the_kernel(void **state)
 {
     struct fixture *f = *state;
 
-    long_open(f, (struct ls_log_options){0});
+    long_open(f, (struct ls_log_options){});
     for (uint64_t segments = 2; segments <= SEGMENTS; segments++) {
         wall_ms += 20000;
         long_fill(f, segments, LS_VERDICT_PASS);

@@ -209,7 +209,7 @@ static void a_torn_tail_is_no_corruption(void **state)
 
 static void expect_refusal(struct fixture *f, struct ls_log_options how, const char *words)
 {
-    struct ls_error err = {0};
+    struct ls_error err = {};
 
     fixture_close(f);
     uint64_t hash = long_hash_files(f);
@@ -240,7 +240,7 @@ static void a_missing_or_wrong_key_changes_nothing(void **state)
 static void rotation_frees_the_old_key(void **state)
 {
     struct fixture *f = *state;
-    struct ls_error err = {0};
+    struct ls_error err = {};
 
     long_open(f, with(f, KEY_1));
     long_fill(f, 8, LS_VERDICT_PASS);
@@ -271,7 +271,7 @@ static void encryption_is_turned_on_and_off(void **state)
     struct fixture *f = *state;
 
     long_open(f, with(f, NULL));
-    ls_log_set_limits(f->log, &(struct ls_log_limits){0});
+    ls_log_set_limits(f->log, &(struct ls_log_limits){});
     long_fill(f, 6, LS_VERDICT_PASS);
     ls_log_reserve_next(f->log, true, NULL);
     long_purge(f, f->tail.index);
@@ -291,7 +291,7 @@ static void encryption_is_turned_on_and_off(void **state)
     struct ls_log_options how = with(f, KEY_1);
     how.decrypt_only = true;
     long_open(f, how);
-    ls_log_set_limits(f->log, &(struct ls_log_limits){0});
+    ls_log_set_limits(f->log, &(struct ls_log_limits){});
     await_keys(f, "none,1");
     long_fill(f, 6, LS_VERDICT_PASS);
     long_check(f);

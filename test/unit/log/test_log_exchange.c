@@ -61,7 +61,7 @@ static void write_files(void **state)
     enum ls_rc found_rc;
     char path[128];
 
-    long_open(f, (struct ls_log_options){0});
+    long_open(f, (struct ls_log_options){});
     append_entries(f);
     fixture_write_file(f, "lockstep-keys", KEYS, strlen(KEYS));
     fixture_path(f, "lockstep-keys", path);

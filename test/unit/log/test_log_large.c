@@ -147,7 +147,7 @@ static void test_a_crash_meanwhile_is_no_corruption(void **state)
 static void test_waiting_entries_are_checked(void **state)
 {
     struct fixture *f = *state;
-    uint8_t payload[SMALL] = {0};
+    uint8_t payload[SMALL] = {};
 
     fixture_open(f);
     hold_third(f, false);
@@ -217,7 +217,7 @@ static void test_a_reset_follows_the_segment_that_the_backlog_begins(void **stat
 static void test_a_failed_write_is_final(void **state)
 {
     struct fixture *f = *state;
-    struct ls_error err = {0};
+    struct ls_error err = {};
 
     fixture_open(f);
     hold_third(f, false);

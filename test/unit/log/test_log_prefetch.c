@@ -12,12 +12,12 @@
 #define LARGE (3 * LS_LOG_LARGE_BYTES + 5)
 #define IN_A_PAYLOAD 20000
 
-static _Thread_local bool is_writer;
+static thread_local bool is_writer;
 static atomic_uint writer_reads;
 static bool corrupt;
 
 /* NOLINTBEGIN(bugprone-reserved-identifier,cert-dcl37-c,cert-dcl51-cpp): the linker's names */
-__typeof__(ls_file_read_at) __real_ls_file_read_at, __wrap_ls_file_read_at;
+typeof(ls_file_read_at) __real_ls_file_read_at, __wrap_ls_file_read_at;
 
 enum ls_rc __wrap_ls_file_read_at(int fd, void *buf, size_t size, uint64_t offset, size_t *got,
                                   const char *what, struct ls_error *err)
@@ -107,7 +107,7 @@ static void check_whole_log(struct fixture *f, struct ls_log_options how)
 
 static void other_threads_read_a_log_in_clear(void **state)
 {
-    check_whole_log(*state, (struct ls_log_options){0});
+    check_whole_log(*state, (struct ls_log_options){});
 }
 
 static void other_threads_read_an_encrypted_log(void **state)
@@ -126,7 +126,7 @@ static void segments_with_few_offsets_are_read(void **state)
     struct ls_entry e;
 
     f->segment_bytes = 512 << 10;
-    long_open(f, (struct ls_log_options){0});
+    long_open(f, (struct ls_log_options){});
     for (int i = 0; i < 60; i++) {
         fixture_append(f, 500, 8, 0);
         fixture_flush(f);
@@ -142,7 +142,7 @@ static void segments_with_few_offsets_are_read(void **state)
 
 static struct fixture *filled(void **state, enum ls_verdict verdict)
 {
-    long_open(*state, (struct ls_log_options){0});
+    long_open(*state, (struct ls_log_options){});
     long_fill(*state, 3, verdict);
     return *state;
 }

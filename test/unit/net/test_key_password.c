@@ -53,7 +53,7 @@ static void write_password(const char *text)
 static void assert_load(const char *password_file, const char *error)
 {
     struct ls_tls_files files = {.key = key, .cert = cert, .password_file = password_file};
-    struct ls_error err = {0};
+    struct ls_error err = {};
     struct ls_tls *tls;
 
     assert_int_equal(ls_tls_create(&files, &tls, &err), error == NULL ? LS_OK : LS_E_INVAL);

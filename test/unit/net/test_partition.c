@@ -32,7 +32,7 @@ static void drop_packets(int fd, bool on)
 /* 0 for a descriptor that is no IPv4 socket, or has no such end. */
 static uint16_t port_of(int fd, bool remote)
 {
-    struct sockaddr_in a = {0};
+    struct sockaddr_in a = {};
     socklen_t len = sizeof(a);
     int rc = remote ? getsockopt(fd, SOL_SOCKET, SO_PEERNAME, &a, &len) /* also while connecting */
                     : getsockname(fd, (struct sockaddr *)&a, &len);

@@ -32,7 +32,7 @@ int __wrap_SSL_write_ex(SSL *ssl, const void *data, size_t size, size_t *written
 /* A TLS 1.3 client ends its handshake before the server has checked its certificate. */
 int __wrap_SSL_write_ex(SSL *ssl, const void *data, size_t size, size_t *written)
 {
-    static _Thread_local const SSL *dialled; /* the main connection keeps its speed */
+    static thread_local const SSL *dialled; /* the main connection keeps its speed */
 
     if (writes_late && !SSL_is_server(ssl) && SSL_in_before(ssl)) {
         dialled = ssl;
@@ -125,7 +125,7 @@ static bool allow_or_reset(void *ctx, const char *address)
 static void test_a_bad_certificate_is_a_refusal_and_a_reset_is_not(void **state)
 {
     const char *dir = cert_dir(), *names[] = {"ca", "foreign", "donor", "joiner"};
-    struct ls_error err = {0};
+    struct ls_error err = {};
 
     cert_make_authority(dir, "ca", NULL);
     cert_make_authority(dir, "foreign", NULL);

@@ -16,7 +16,7 @@
 static struct ls_provider_options *load(const char *node_address, const char *options)
 {
     struct ls_provider_options *po;
-    struct ls_error err = {0};
+    struct ls_error err = {};
 
     if (ls_provider_options_create("/d/", node_address, &po, &err) != LS_OK ||
         ls_provider_options_load(po, options, &err) != LS_OK) {

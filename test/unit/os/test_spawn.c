@@ -39,7 +39,7 @@ static void a_setting_adds_replaces_or_removes(void **state)
 
     setenv("LS_A", "old", 1);
     setenv("LS_AB", "other", 1);
-    assert_string_equal(run(script, (struct ls_spawn_plan){0}), "old other\n");
+    assert_string_equal(run(script, (struct ls_spawn_plan){}), "old other\n");
     assert_string_equal(run(script, (struct ls_spawn_plan){.setting = "LS_A=new"}), "new other\n");
     assert_string_equal(run(script, (struct ls_spawn_plan){.setting = "LS_A"}), "none other\n");
 }
@@ -54,9 +54,9 @@ static void our_signal_choices_stay_ours(void **state)
     sigprocmask(SIG_BLOCK, &blocked, NULL);
     signal(SIGPIPE, SIG_IGN);
     signal(SIGHUP, SIG_IGN);
-    assert_string_equal(run("kill -TERM $$; echo alive", (struct ls_spawn_plan){0}), "");
-    assert_string_equal(run("kill -PIPE $$; echo alive", (struct ls_spawn_plan){0}), "");
-    assert_string_equal(run(hangup, (struct ls_spawn_plan){0}), "alive\n"); /* as under nohup */
+    assert_string_equal(run("kill -TERM $$; echo alive", (struct ls_spawn_plan){}), "");
+    assert_string_equal(run("kill -PIPE $$; echo alive", (struct ls_spawn_plan){}), "");
+    assert_string_equal(run(hangup, (struct ls_spawn_plan){}), "alive\n"); /* as under nohup */
     assert_string_equal(run(hangup, (struct ls_spawn_plan){.detached = true}), "");
     sigprocmask(SIG_UNBLOCK, &blocked, &after);
     assert_true(sigismember(&after, SIGTERM));

@@ -339,7 +339,7 @@ static void a_write_set_keeps_every_key_and_finds_every_table(void **state)
     const struct ls_hash128 late = ls_key_hash_next(db, "late", 4);
     assert_int_equal(ls_ws_find_key(b, &late, &key), rows / 2 + 3);
 
-    ls_ws_encode(b, &(struct ls_ws_header){0}, pieces);
+    ls_ws_encode(b, &(struct ls_ws_header){}, pieces);
     assert_true(ls_spill_is_in_file(pieces[1].data));
     const struct ls_ws_view view = {.keys = pieces[1].data, .key_count = rows + 4};
     for (uint32_t row = rows / 2; row < rows; row++) {
@@ -354,7 +354,7 @@ static void a_write_set_keeps_every_key_and_finds_every_table(void **state)
 #define IN_BOTH_MODES(test)                                                                        \
     {#test " in clear", test, NULL, NULL, &modes[0]},                                              \
     {                                                                                              \
-#test " encrypted", test, NULL, NULL, &modes[1]                                            \
+        #test " encrypted", test, NULL, NULL, &modes[1]                                            \
     }
 
 int main(void)

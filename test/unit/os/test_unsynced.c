@@ -160,7 +160,7 @@ static void test_without_inotify(void **state)
 
 static void test_an_error_stays(void **state)
 {
-    struct ls_error err = {0};
+    struct ls_error err = {};
 
     close(write_file("d/t.par"));
     disk_fails = true;

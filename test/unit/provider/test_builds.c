@@ -51,7 +51,7 @@ static void test_which_statements(void **state)
 /* Changes one of the facts, which allow a build, and expects an obstacle with that word or none. */
 #define EXPECT_WITH(rule, facts, change, word)                                                     \
     do {                                                                                           \
-        __typeof__(facts) changed = facts;                                                         \
+        typeof(facts) changed = facts;                                                             \
         changed.change;                                                                            \
         expect_obstacle(rule(&changed), word);                                                     \
     } while (0)

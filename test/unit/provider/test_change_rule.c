@@ -414,7 +414,7 @@ static void run_history(struct world *w, uint64_t seed)
 
     ls_prng_seed(&w->prng, w->seed = seed);
     w->end = w->begin = w->ids = 0;
-    w->backup = (struct data){0};
+    w->backup = (struct data){};
     w->settles = seed % 4 >= 2;
     for (size_t i = 0; i < NODES; i++) {
         w->nodes[i] = (struct node){.self.id.b[0] = ++w->ids, .up = true};

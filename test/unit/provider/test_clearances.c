@@ -16,7 +16,7 @@
 
 static void test_bytes(void **state)
 {
-    uint8_t bytes[64] = {0};
+    uint8_t bytes[64] = {};
     struct ls_writer w = ls_writer_init(bytes, sizeof(bytes));
     struct ls_clearance c;
 
@@ -36,7 +36,7 @@ static void test_bytes(void **state)
 static void test_outcome_bytes(void **state)
 {
     const struct ls_outcome sent = {LS_OUTCOME_MISMATCH, 0x102, 1146, "n2"};
-    uint8_t bytes[LS_OUTCOME_SIZE_MAX] = {0};
+    uint8_t bytes[LS_OUTCOME_SIZE_MAX] = {};
     struct ls_outcome got;
 
     (void)state;

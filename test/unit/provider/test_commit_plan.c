@@ -170,7 +170,7 @@ static void a_synced_prepare_alone_waits_for_all_logs(void **state)
 
 static void one_sync_waits_for_appliers(void **state)
 {
-    const struct ls_commit_plan one = plan_of(&(struct example){0});
+    const struct ls_commit_plan one = plan_of(&(struct example){});
     const struct ls_commit_plan lazy = plan_of(&(struct example){.flush = FLUSH_0_OR_2});
     const struct ls_commit_plan applied = plan_of(&(struct example){.commit.is_remote = true});
 
@@ -273,7 +273,7 @@ static void some_commits_are_never_early(void **state)
         {"another node's commit", .commit.is_remote = true},
     };
 
-    assert_false(plan_of(&(struct example){0}).commits_early);
+    assert_false(plan_of(&(struct example){}).commits_early);
     assert_true(plan_of(&(struct example){.commit_early = true}).commits_early);
     for (size_t i = 0; i < COUNT(rows); i++) {
         struct example e = rows[i];

@@ -26,7 +26,7 @@ static void assert_piece(struct ls_piece piece, const char *text)
 
 static void test_key_names_of_alternating_tables(void **state)
 {
-    struct ls_key_names k = {0};
+    struct ls_key_names k = {};
     char row[8];
 
     for (size_t i = 0; i < 100; i++) {
@@ -49,7 +49,7 @@ static void test_key_names_of_alternating_tables(void **state)
 
 static void test_key_names_are_bounded(void **state)
 {
-    struct ls_key_names k = {0};
+    struct ls_key_names k = {};
     size_t n = 0;
 
     while (n < LS_KEY_NAMES_ROW_BYTES / 8) {
@@ -140,11 +140,11 @@ static void test_hottest_table_is_named(void **state)
 {
     static struct ls_conflicts all;
     struct ls_conflict c = {.schema = "d"};
-    struct shown before = {0};
+    struct shown before = {};
 
     ls_conflicts_init(&all);
     for (int i = 1; i <= 6000; i++) {
-        struct shown now = {0};
+        struct shown now = {};
 
         snprintf(c.table, sizeof(c.table), i > 3000 && i % 300 == 0 ? "hot" : "t%d", i);
         ls_conflicts_add(&all, &c);
@@ -240,8 +240,8 @@ static const char *text_of(struct ls_index_part part, struct ls_piece key)
 {
     static char text[LS_KEY_TEXT_SIZE];
 
-    ls_key_text((struct ls_uca_tables){0}, &(struct ls_index){.part_count = 1, .parts = {part}},
-                key, text);
+    ls_key_text((struct ls_uca_tables){}, &(struct ls_index){.part_count = 1, .parts = {part}}, key,
+                text);
     return text;
 }
 
@@ -296,7 +296,7 @@ static void test_frm_of_any_bytes(void **state)
 
     assert_true(ls_frm_parse(good, size, 0, &frm) && frm.has_index && frm.has_unique);
     assert_string_equal(frm.index.name, "by");
-    ls_key_text((struct ls_uca_tables){0}, &frm.index, PIECE("\0\xfe\xff\xff\xff"), text);
+    ls_key_text((struct ls_uca_tables){}, &frm.index, PIECE("\0\xfe\xff\xff\xff"), text);
     assert_string_equal(text, "-2");
     assert_true(ls_frm_parse(good, size, 1, &frm) && !frm.has_index);
     for (size_t cut = 0; cut < size; cut++) {
@@ -307,7 +307,7 @@ static void test_frm_of_any_bytes(void **state)
         memcpy(bad, good, size);
         bad[i / 256] = (uint8_t)i;
         if (ls_frm_parse(bad, size, 0, &frm) && frm.has_index) {
-            ls_key_text((struct ls_uca_tables){0}, &frm.index, PIECE("\0\xfe\xff\xff\xff"), text);
+            ls_key_text((struct ls_uca_tables){}, &frm.index, PIECE("\0\xfe\xff\xff\xff"), text);
             assert_true(text[0] != '\0' && strchr(text, '\n') == NULL);
         }
     }

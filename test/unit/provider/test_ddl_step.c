@@ -215,7 +215,7 @@ static void test_what_the_recovery_source_abandons(void **state)
         LS_NEXT_EXECUTE);
     assert_int_equal(resumed(LS_WORD_LONG, (struct ls_ddl_turn){.before = 7, .now = 9}),
                      LS_NEXT_OMIT);
-    assert_int_equal(resumed(LS_WORD_LONG, (struct ls_ddl_turn){0}), LS_NEXT_OMIT);
+    assert_int_equal(resumed(LS_WORD_LONG, (struct ls_ddl_turn){}), LS_NEXT_OMIT);
 }
 
 static void test_no_other_node_executes_what_is_abandoned(void **state)
@@ -235,7 +235,7 @@ static void test_no_other_node_executes_what_is_abandoned(void **state)
 static void test_records(void **state)
 {
     const int64_t last = 5 * (int64_t)LS_DDL_KEPT;
-    struct ls_ddls all = {0};
+    struct ls_ddls all = {};
 
     (void)state;
     ls_ddls_add(&all, (struct ls_ddl){.seqno = 1, .left_open = true}, 0);

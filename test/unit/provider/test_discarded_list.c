@@ -24,7 +24,7 @@ static bool add(struct ls_discarded_list *l, const struct ls_uuid *cluster, int6
 
 static void a_commit_is_listed_once_and_never_after_its_dismissal(void **state)
 {
-    struct ls_discarded_list l = {0};
+    struct ls_discarded_list l = {};
 
     assert_true(add(&l, &ours, 9) && add(&l, &ours, 5) && add(&l, &theirs, 5));
     assert_false(add(&l, &ours, 9));
@@ -40,7 +40,7 @@ static void a_commit_is_listed_once_and_never_after_its_dismissal(void **state)
 
 static void the_file_keeps_commits_and_dismissal(void **state)
 {
-    struct ls_discarded_list l = {0};
+    struct ls_discarded_list l = {};
 
     assert_true(ls_discarded_list_dismiss(&l, &(struct ls_gtid){ours, 4}));
     assert_true(add(&l, &ours, 5) && add(&l, &ours, 6));

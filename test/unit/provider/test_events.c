@@ -136,7 +136,7 @@ static void test_compressed_create_table_replaces(void **state)
     void *copy = ls_ctas_replacing(events, (size_t)(w.pos - events), &size);
     assert_non_null(copy);
     *checksum ^= 1;
-    assert_null(ls_ctas_replacing(events, (size_t)(w.pos - events), &(size_t){0}));
+    assert_null(ls_ctas_replacing(events, (size_t)(w.pos - events), &(size_t){}));
 
     w = begin();
     put_query(&w, QUERY, "CREATE OR REPLACE TABLE `c` (`i` int)");

@@ -95,7 +95,7 @@ static void assert_completed(const char *statement, const char *wanted)
 {
     const struct ls_sql_text text = text_of(statement);
     const struct ls_needs needs = ls_existing_rows_needs(&text, &keyed, true);
-    struct ls_sql_text complete = {0};
+    struct ls_sql_text complete = {};
     char *copy = ls_existing_rows_complete(&text, &needs, 31, (uint64_t)2 << 32, &complete.len);
 
     complete.at = copy;
@@ -119,7 +119,7 @@ static void test_complete(void **state)
 static void test_sort(void **state)
 {
     char *begin = ls_existing_rows_sort_begin(&keyless),
-         *end = ls_existing_rows_sort_end(&keyless, &(struct ls_needs){0});
+         *end = ls_existing_rows_sort_end(&keyless, &(struct ls_needs){});
 
     (void)state;
     assert_non_null(strstr(begin, "CAST(`a``%` AS DOUBLE)"));

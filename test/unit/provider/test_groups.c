@@ -47,7 +47,7 @@ static void only_innodb_with_a_primary_key_suits(void **state)
     const uint32_t plain = LS_TRAIT_INNODB | LS_TRAIT_PRIMARY_KEY;
 
     assert_true(ls_group_suits_table(&(struct ls_table_traits){.has = plain}));
-    assert_false(ls_group_suits_table(&(struct ls_table_traits){0}));
+    assert_false(ls_group_suits_table(&(struct ls_table_traits){}));
     for (uint32_t trait = 1; trait != 0; trait <<= 1) {
         assert_false(ls_group_suits_table(&(struct ls_table_traits){.has = plain ^ trait}));
     }

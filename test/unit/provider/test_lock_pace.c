@@ -90,7 +90,7 @@ static void each_moment_gets_its_step(void **state)
         [LS_LOCK_STEP_WAIT] = '.', [LS_LOCK_STEP_ASK] = 'A', [LS_LOCK_STEP_WITHDRAW] = 'W'};
 
     for (const struct row *r = rows; r < rows + sizeof(rows) / sizeof(rows[0]); r++) {
-        struct ls_lock_pace pace = {0};
+        struct ls_lock_pace pace = {};
 
         for (size_t i = 0; r->steps[i] != '\0'; i++) {
             const char step = letters[ls_lock_pace_step(&pace, &r->moments[i])];

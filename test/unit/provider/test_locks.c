@@ -109,7 +109,7 @@ static void assert_only_whole_decodes(uint8_t *bytes, size_t size, size_t also)
 static void test_bid_record(void **state)
 {
     struct ls_lock_record in = {5, 6, bid(0, 7, LS_LOCK_WAIT, ""), {0}};
-    uint8_t bytes[LS_LOCK_HEADER_MAX + 1] = {0};
+    uint8_t bytes[LS_LOCK_HEADER_MAX + 1] = {};
     struct ls_writer w = ls_writer_init(bytes, LS_LOCK_HEADER_MAX);
     struct ls_record out;
 
@@ -129,7 +129,7 @@ static void test_bid_record(void **state)
 static void test_snapshot_record(void **state)
 {
     const struct ls_lock_bid c = bid(3, 7, LS_LOCK_ADOPT, "x");
-    uint8_t bids[LS_LOCK_BID_MAX], bytes[LS_LOCK_HEADER_MAX + LS_LOCK_BID_MAX] = {0};
+    uint8_t bids[LS_LOCK_BID_MAX], bytes[LS_LOCK_HEADER_MAX + LS_LOCK_BID_MAX] = {};
     struct ls_writer inner = ls_writer_init(bids, sizeof(bids));
     struct ls_writer w = ls_writer_init(bytes, sizeof(bytes));
 

@@ -74,7 +74,7 @@ static void each_case_gets_its_answer(void **state)
 
 static void the_first_refusal_wins(void **state)
 {
-    struct ls_objections all = {0};
+    struct ls_objections all = {};
 
     for (size_t i = REFUSALS; i-- > 0;) {
         add(&all, &refusals[i]);

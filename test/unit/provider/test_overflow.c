@@ -15,8 +15,8 @@
 static bool refuses_writes, corrupts_reads;
 
 /* NOLINTBEGIN(bugprone-reserved-identifier,cert-dcl37-c,cert-dcl51-cpp): the linker's names */
-__typeof__(ls_file_write_at) __real_ls_file_write_at, __wrap_ls_file_write_at;
-__typeof__(ls_file_read_at) __real_ls_file_read_at, __wrap_ls_file_read_at;
+typeof(ls_file_write_at) __real_ls_file_write_at, __wrap_ls_file_write_at;
+typeof(ls_file_read_at) __real_ls_file_read_at, __wrap_ls_file_read_at;
 
 enum ls_rc __wrap_ls_file_write_at(int fd, const void *data, size_t size, uint64_t offset,
                                    const char *what, struct ls_error *err)

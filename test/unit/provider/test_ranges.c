@@ -95,7 +95,7 @@ static void increment_zero_has_the_offset(void **state)
 
 static void the_top_follows_a_restart(void **state)
 {
-    struct ls_reserved r = {0};
+    struct ls_reserved r = {};
 
     ls_ranges_note(&r, 5, 4, at(2000));
     ls_ranges_note(&r, 6, 4, at(1000));

@@ -38,7 +38,7 @@ static void an_unknown_variable_travels(void **state)
 static void a_record_implies_the_defaults_of_its_kinds(void **state)
 {
     const struct ls_variable_values values = {{"4", "", "d/t", "compact"}};
-    struct ls_piece record = {0};
+    struct ls_piece record = {};
     void *bytes = ls_settings_encode(&all, &values, LS_SETTINGS_OF_SESSION, 100, &record.len);
 
     record.data = bytes;
@@ -47,7 +47,7 @@ static void a_record_implies_the_defaults_of_its_kinds(void **state)
     assert_string_equal(ls_settings_value(record, &all.list[TABLE]), "d/t");
     assert_null(ls_settings_value(record, &all.list[FORMAT]));
 
-    struct ls_edit list = {0};
+    struct ls_edit list = {};
     ls_settings_append_blindly(&list, record);
     assert_string_equal(list.text, "old_mode=0, innodb_ft_user_stopword_table=_latin1'd/t'");
     free(list.text);
@@ -59,7 +59,7 @@ static void a_record_implies_the_defaults_of_its_kinds(void **state)
 
 static void assert_spelt(size_t variable, const char *value, const char *wanted)
 {
-    struct ls_edit list = {0};
+    struct ls_edit list = {};
 
     assert_int_equal(ls_settings_append(&list, &all.list[variable], value), wanted != NULL);
     if (wanted != NULL) {

@@ -45,7 +45,7 @@ static wsrep_view_info_t *make_view(const char *names)
 /* "?" stands for an id that is no letter's. Frees v. */
 static void assert_members(wsrep_view_info_t *v, const char *expected)
 {
-    char names[16] = {0};
+    char names[16] = {};
 
     assert_int_equal(v->memb_num, strlen(expected));
     for (int i = 0; i < v->memb_num; i++) {

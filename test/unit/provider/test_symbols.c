@@ -40,7 +40,7 @@ static void test_silent_without_a_server(void **state)
 
     (void)state;
     ls_symbols_load();
-    ls_compat_check(&c, &(struct ls_innodb){0});
+    ls_compat_check(&c, &(struct ls_innodb){});
     assert_string_equal(c.missing, "");
     assert_false(c.untested);
 }
@@ -59,7 +59,7 @@ static const struct ls_compat *check_server(unsigned release, const char *versio
     ls_symbols.mandatory_plugins = plugins;
     ls_symbols.version = version;
     ls_series_identify();
-    ls_compat_check(&c, &(struct ls_innodb){0});
+    ls_compat_check(&c, &(struct ls_innodb){});
     return &c;
 }
 

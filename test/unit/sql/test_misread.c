@@ -45,7 +45,7 @@ static void options_of_a_selected_table(void **state)
 
 static void a_value_is_repeatable_if_it_is_sent(void **state)
 {
-    const struct ls_sql_context none = {0}, all = {true, true, true, true};
+    const struct ls_sql_context none = {}, all = {true, true, true, true};
     const char *const sent[] = {"UPDATE t SET a = @v", "UPDATE t SET a = LAST_INSERT_ID()",
                                 "UPDATE t SET a = RAND()", "UPDATE t SET a = NOW()"};
     const char *const unsent[] = {"UPDATE t SET a = @@port", "UPDATE t SET a = ?",

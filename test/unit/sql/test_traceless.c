@@ -27,7 +27,7 @@ static bool is_not_odd(void *ctx, const struct ls_sql_name *name)
 
 static const struct ls_name_judge judge = {is_not_odd, NULL};
 
-static void check_rows(const struct row *rows, size_t count, __typeof__(ls_write_is_traceless) *is)
+static void check_rows(const struct row *rows, size_t count, typeof(ls_write_is_traceless) *is)
 {
     for (const struct row *r = rows; r < rows + count; r++) {
         if (is(&(struct ls_sql_text){r->text, strlen(r->text), r->sql_mode}, &judge) !=

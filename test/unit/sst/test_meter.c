@@ -24,7 +24,7 @@ static void assert_text(const struct ls_meter *m, const char *wanted)
 
 static void test_an_sst_from_start_to_end(void **state)
 {
-    struct ls_meter m = {0};
+    struct ls_meter m = {};
 
     assert_text(&m, "");
     ls_meter_start(&m, LS_METER_WAITING, 0);

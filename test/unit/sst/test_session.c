@@ -113,7 +113,7 @@ static void step_stream(struct pair *p, struct ls_session *s, struct ls_stream *
 static void test_streams_arrive_whole_over_connections_that_break(void **state)
 {
     struct pair *p = *state;
-    size_t sent[2][STREAMS + 1] = {0}, got[2][STREAMS + 1] = {0};
+    size_t sent[2][STREAMS + 1] = {}, got[2][STREAMS + 1] = {};
     unsigned breaks = 0;
     enum ls_rc rc;
 
@@ -199,7 +199,7 @@ static void test_a_flipped_bit_is_noticed(void **state)
 {
     struct pair *p = *state;
     struct ls_piece pieces[2], piece;
-    struct ls_error err = {0};
+    struct ls_error err = {};
 
     assert_int_equal(settle(p), LS_OK);
     ls_session_write(&p->side[0], ls_session_open(&p->side[0]), p->noise, 1000);

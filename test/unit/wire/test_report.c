@@ -38,7 +38,7 @@ static size_t encode_without(const struct ls_report *r, uint8_t *frame, size_t t
 
 static void test_round_trip_with_later_fields(void **state)
 {
-    uint8_t frame[LS_REPORT_FRAME_MAX] = {0};
+    uint8_t frame[LS_REPORT_FRAME_MAX] = {};
     struct ls_report got;
     struct ls_frame f;
     size_t size = ls_report_encode(&sent, frame);
@@ -57,7 +57,7 @@ static void test_round_trip_with_later_fields(void **state)
 
 static void test_statement(void **state)
 {
-    uint8_t frame[LS_REPORT_FRAME_MAX] = {0};
+    uint8_t frame[LS_REPORT_FRAME_MAX] = {};
     struct ls_report with = sent, got;
 
     with.restart = (struct ls_restart_statement){

@@ -47,7 +47,7 @@ void ls_listing_free(struct ls_listing *l)
     }
     free(l->items);
     free(l->next);
-    *l = (struct ls_listing){0};
+    *l = (struct ls_listing){};
 }
 
 bool ls_bucket_is_url(const char *text)
@@ -269,7 +269,7 @@ void ls_bucket_warn_of_versions(const struct ls_bucket *b)
 enum ls_rc ls_bucket_list(struct ls_bucket *b, const char *folder, const char *after,
                           ls_bucket_each_fn *fn, void *ctx, struct ls_error *err)
 {
-    struct ls_listing page = {0};
+    struct ls_listing page = {};
     bool goes_on = true;
     LS_AUTO char *next = NULL;
     enum ls_rc rc;
@@ -298,7 +298,7 @@ enum ls_rc ls_bucket_list(struct ls_bucket *b, const char *folder, const char *a
 enum ls_rc ls_bucket_get_json(struct ls_bucket *b, const char *name, json_t **out,
                               struct ls_error *err)
 {
-    LS_AUTO_BUF struct ls_ctl_buf text = {0};
+    LS_AUTO_BUF struct ls_ctl_buf text = {};
 
     LS_TRY(ls_bucket_get(b, name, &text, err));
     *out = json_loadb(text.text, text.size, 0, NULL);

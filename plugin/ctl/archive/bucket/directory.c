@@ -135,7 +135,7 @@ static enum ls_rc add_folder(struct ls_driver *d, const char *folder, const char
                              struct ls_listing *out, struct ls_error *err)
 {
     LS_AUTO char *dir = path_of(d, folder);
-    LS_AUTO_BY(ls_file_list_free) struct ls_file_list list = {0};
+    LS_AUTO_BY(ls_file_list_free) struct ls_file_list list = {};
     enum ls_rc rc = ls_file_list_dir(dir, "", "", &list, err);
 
     for (size_t i = 0; rc == LS_OK && i < list.count && out->count < PAGE_NAMES; i++) {

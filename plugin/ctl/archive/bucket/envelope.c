@@ -34,7 +34,7 @@ static bool run_cipher(const struct ls_log_key *key, bool encrypts, const char *
 {
     struct ls_cipher *cipher = ls_cipher_create(key->bytes);
     uint8_t *frame = head + HEAD_BYTES;
-    LS_AUTO_BUF struct ls_ctl_buf clear = {0};
+    LS_AUTO_BUF struct ls_ctl_buf clear = {};
 
     if (cipher == NULL) {
         return false;

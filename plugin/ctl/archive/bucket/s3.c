@@ -284,7 +284,7 @@ static enum ls_rc perform(struct s3 *s, const char *url, const struct endpoint *
 static enum ls_rc exchange_token(struct s3 *s, struct ls_error *err)
 {
     const struct endpoint sts = {"s3-sts-endpoint", s->choice->sts_endpoint};
-    LS_AUTO_BUF struct ls_ctl_buf form = {0};
+    LS_AUTO_BUF struct ls_ctl_buf form = {};
     long status = 0;
 
     LS_TRY(ls_web_identity_form(s->choice, &form, err));
@@ -352,7 +352,7 @@ static enum ls_rc s3_put(struct ls_driver *d, const char *name, const void *data
                          struct ls_error *err)
 {
     struct s3 *s = (struct s3 *)d;
-    LS_AUTO_BUF struct ls_ctl_buf reply = {0};
+    LS_AUTO_BUF struct ls_ctl_buf reply = {};
 
     s->body = data;
     s->body_size = size;
@@ -370,7 +370,7 @@ static enum ls_rc s3_get(struct ls_driver *d, const char *name, struct ls_ctl_bu
 static enum ls_rc s3_remove(struct ls_driver *d, const char *name, struct ls_error *err)
 {
     struct s3 *s = (struct s3 *)d;
-    LS_AUTO_BUF struct ls_ctl_buf reply = {0};
+    LS_AUTO_BUF struct ls_ctl_buf reply = {};
 
     return request(s, "DELETE", name, "", &reply, err);
 }
@@ -378,7 +378,7 @@ static enum ls_rc s3_remove(struct ls_driver *d, const char *name, struct ls_err
 static enum ls_rc s3_list(struct ls_driver *d, const char *folder, const char *after,
                           const char *next, struct ls_listing *out, struct ls_error *err)
 {
-    LS_AUTO_BUF struct ls_ctl_buf query = {0}, reply = {0};
+    LS_AUTO_BUF struct ls_ctl_buf query = {}, reply = {};
     struct s3 *s = (struct s3 *)d;
 
     if (next != NULL) {
@@ -442,7 +442,7 @@ static bool is_made_of(const char *text, size_t size, const char *others)
 
 static enum ls_rc take_prefix(struct s3 *s, const char *path, struct ls_error *err)
 {
-    LS_AUTO_BUF struct ls_ctl_buf prefix = {0};
+    LS_AUTO_BUF struct ls_ctl_buf prefix = {};
     bool valid = strlen(path) <= PREFIX_BYTES_MAX;
 
     for (path += strspn(path, "/"); *path != '\0'; path += strspn(path, "/")) {

@@ -111,7 +111,7 @@ void ls_s3_read_error(const char *xml, size_t size, struct ls_s3_error *out)
 
 bool ls_s3_read_credentials(const char *xml, size_t size, struct ls_credentials *out)
 {
-    struct ls_credentials found = {0};
+    struct ls_credentials found = {};
     struct reply r = {.credentials = &found};
     bool whole =
         parse(xml, size, &r) && !r.invalid && found.id[0] != '\0' && found.secret[0] != '\0';

@@ -43,8 +43,8 @@ static bool sign(const char *secret, const char *scope, const struct ls_ctl_buf 
 
 char *ls_signature_make(const struct ls_signed_request *r, const struct ls_credentials *c)
 {
-    LS_AUTO_BUF struct ls_ctl_buf text = {0}, names = {0};
-    struct ls_ctl_buf header = {0};
+    LS_AUTO_BUF struct ls_ctl_buf text = {}, names = {};
+    struct ls_ctl_buf header = {};
     LS_AUTO char *scope = ls_ctl_format("%.8s/%s/s3/aws4_request", r->time, r->region);
     uint8_t digest[LS_X509_DIGEST_SIZE], signature[LS_HMAC_SIZE];
 

@@ -14,7 +14,7 @@
 
 enum ls_rc ls_web_identity_check(const struct ls_bucket_choice *c, struct ls_error *err)
 {
-    LS_AUTO_BUF struct ls_ctl_buf form = {0};
+    LS_AUTO_BUF struct ls_ctl_buf form = {};
 
     if (!ls_bucket_is_set(c->role) || !ls_bucket_is_set(c->sts_endpoint)) {
         return ls_error_set(err, LS_E_INVAL,

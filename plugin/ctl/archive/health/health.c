@@ -32,7 +32,7 @@
 
 static LS_CTL_PRINTF(3, 4) void add(json_t *findings, bool warning, const char *fmt, ...)
 {
-    LS_AUTO_BUF struct ls_ctl_buf text = {0};
+    LS_AUTO_BUF struct ls_ctl_buf text = {};
     va_list args;
 
     va_start(args, fmt);
@@ -61,7 +61,7 @@ static void check_segments(json_t *findings, const char *store, int timeline)
 {
     LS_AUTO char *dir = ls_timeline_dir(store, timeline);
     uint64_t lowest = UINT64_MAX, highest = 0, count = 0, number;
-    LS_AUTO_BY(ls_file_list_free) struct ls_file_list list = {0};
+    LS_AUTO_BY(ls_file_list_free) struct ls_file_list list = {};
 
     (void)ls_file_list_dir(dir, LS_LOG_PREFIX, LS_LOG_COPY_SUFFIX, &list, NULL);
     for (size_t i = 0; i < list.count; i++) {
@@ -172,7 +172,7 @@ static void check_directory(json_t *findings, const char *store, const struct ls
 {
     int64_t seqno = ls_ctl_status_number(n, "wsrep_last_committed", 0);
     struct ls_wait wait = ls_wait_begin(POLLS * POLL_US, POLL_US);
-    struct ls_error err = {0};
+    struct ls_error err = {};
 
     for (;;) {
         json_auto_t *state = NULL;
@@ -200,8 +200,8 @@ static void check_archive(json_t *findings, const char *store, const struct ls_c
     bool is_late =
         ls_ctl_json_get(job, "problem")[0] != '\0' || ls_job_age(job, "caught_up") > LATE_S;
     bool is_bucket = ls_bucket_is_url(store);
-    struct ls_error err = {0};
-    LS_AUTO_BY(ls_archive_close) struct ls_archive a = {0};
+    struct ls_error err = {};
+    LS_AUTO_BY(ls_archive_close) struct ls_archive a = {};
     enum ls_rc rc = ls_archive_open(&a, store, 0, &err);
 
     if (rc == LS_OK &&

@@ -111,7 +111,7 @@ bool ls_job_status_expect_archive(const struct ls_ctl_node *n, const char *store
 struct ls_archive_poster ls_archive_poster_open(const char *store)
 {
     if (ls_source_choice.from != NULL || !ls_store_is_configured(store)) {
-        return (struct ls_archive_poster){0};
+        return (struct ls_archive_poster){};
     }
     /* A server that hangs must not hold the archiver up. */
     ls_ctl_common.timeout_us = TIMEOUT_US;

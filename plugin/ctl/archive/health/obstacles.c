@@ -15,7 +15,7 @@ void ls_obstacles_clear(struct ls_obstacles *l)
 {
     ls_history_close(&l->history);
     ls_ddl_outcomes_free(&l->endings);
-    *l = (struct ls_obstacles){0};
+    *l = (struct ls_obstacles){};
 }
 
 static void note(struct ls_obstacles *l, int64_t seqno, const char *cause)

@@ -16,7 +16,7 @@
 static void read_cluster(const char *log_dir, const char *key_file, char out[LS_UUID_STR_SIZE])
 {
     struct ls_error ignored;
-    LS_AUTO_BY(ls_history_close) struct ls_history h = {0};
+    LS_AUTO_BY(ls_history_close) struct ls_history h = {};
 
     out[0] = '\0';
     if (ls_history_open(&h, log_dir, key_file, &ignored) == LS_OK &&
@@ -43,7 +43,7 @@ enum ls_rc ls_ancestry_admit(const struct ls_source *log, const struct ls_policy
 enum ls_rc ls_ancestry_open(struct ls_ancestry *own, const char *log_dir, const char *key_file,
                             struct ls_error *err)
 {
-    *own = (struct ls_ancestry){0};
+    *own = (struct ls_ancestry){};
     LS_TRY(ls_log_files_list(log_dir, key_file, &own->files, err));
     LS_TRY(ls_timeline_position(&own->files, own->files.parts[0].index, &own->first, err));
     LS_TRY(ls_timeline_end(&own->files, &own->last, err));
@@ -136,7 +136,7 @@ static enum ls_rc trace_back(const struct ls_ancestry *own, const struct ls_time
     for (int number = archive->newest; rc == LS_OK && *out == LS_KIN_UNPROVEN && number > 0;
          number--) {
         bool joins = false, has = number == timeline;
-        LS_AUTO_BY(close_timeline) struct timeline t = {0};
+        LS_AUTO_BY(close_timeline) struct timeline t = {};
 
         rc = open_timeline(&t, archive, number, err);
         rc = rc != LS_OK ? rc : contains(&t, &proven, &joins, err);
@@ -155,7 +155,7 @@ enum ls_rc ls_ancestry_relate(const struct ls_ancestry *own, const struct ls_tim
                               int timeline, const struct ls_log_pos *pos, enum ls_kinship *out,
                               struct ls_error *err)
 {
-    LS_AUTO_BY(close_timeline) struct timeline t = {0};
+    LS_AUTO_BY(close_timeline) struct timeline t = {};
     enum ls_relation relation;
     bool continues = false;
 
@@ -180,8 +180,8 @@ enum ls_rc ls_ancestry_relate(const struct ls_ancestry *own, const struct ls_tim
 static enum ls_rc find_end(const struct ls_timelines *archive, struct ls_log_pos *end,
                            struct ls_error *err)
 {
-    struct ls_piece_id last = {0};
-    LS_AUTO_BY(close_timeline) struct timeline t = {0};
+    struct ls_piece_id last = {};
+    LS_AUTO_BY(close_timeline) struct timeline t = {};
     enum ls_rc rc;
 
     if (archive->bucket != NULL) {
@@ -213,8 +213,8 @@ bool ls_ancestry_has_new_base(const struct ls_archive *a, const struct ls_ctl_no
     LS_AUTO_BY(ls_source_free) struct ls_source source = ls_source_find(n);
     struct ls_timelines archive = timelines_of(a, &source);
     const struct ls_backup *b = ls_catalog_newest(&a->backups);
-    LS_AUTO_BY(ls_ancestry_close) struct ls_ancestry own = {0};
-    LS_AUTO_BY(close_timeline) struct timeline t = {0};
+    LS_AUTO_BY(ls_ancestry_close) struct ls_ancestry own = {};
+    LS_AUTO_BY(close_timeline) struct timeline t = {};
     enum ls_relation relation;
     struct ls_error why;
     bool is_archived;
@@ -233,8 +233,8 @@ bool ls_ancestry_has_forked(const struct ls_archive *a, const struct ls_ctl_node
     LS_AUTO_BY(ls_source_free) struct ls_source source = ls_source_find(n);
     struct ls_timelines archive = timelines_of(a, &source);
     enum ls_kinship kinship = LS_KIN_OWN;
-    struct ls_log_pos end = {0};
-    LS_AUTO_BY(ls_ancestry_close) struct ls_ancestry own = {0};
+    struct ls_log_pos end = {};
+    LS_AUTO_BY(ls_ancestry_close) struct ls_ancestry own = {};
     struct ls_error why;
 
     bool forked =

@@ -82,7 +82,7 @@ static enum ls_rc tally_change(void *ctx, const struct ls_change *c, struct ls_e
         t->matches |= ls_tables_are_named(t->patterns, &sql);
     }
     if (c->text != NULL && t->statement_count++ < STATEMENTS_KEPT) {
-        LS_AUTO_BUF struct ls_ctl_buf text = {0};
+        LS_AUTO_BUF struct ls_ctl_buf text = {};
 
         ls_words_add_masked(&text, &sql, STATEMENT_BYTES);
         json_array_append_new(t->statements, ls_ctl_json_text(text.text));
@@ -134,7 +134,7 @@ static void add_table(struct ls_ctl_buf *b, const json_t *table)
 static void print_statement(const char *text)
 {
     struct ls_logged_sql sql = {text, strlen(text), ""};
-    LS_AUTO_BUF struct ls_ctl_buf line = {0};
+    LS_AUTO_BUF struct ls_ctl_buf line = {};
 
     if (sql.size > STATEMENT_BYTES_PRINTED) {
         text = ls_words_skip_settings(&sql).text;
@@ -153,7 +153,7 @@ void ls_describe_print(const json_t *d)
 {
     const json_t *statements = json_object_get(d, "statements"), *table;
     int64_t count = ls_ctl_json_number(d, "statement_count", 0);
-    LS_AUTO_BUF struct ls_ctl_buf what = {0};
+    LS_AUTO_BUF struct ls_ctl_buf what = {};
     size_t i;
 
     if (ls_ctl_json_true(d, "ddl")) {
@@ -195,7 +195,7 @@ bool ls_describe_bytes(struct ls_ctl_buf *b, const struct ls_column *type, struc
 static void add_bytes(struct ls_ctl_buf *b, const struct ls_column *type, struct ls_value v,
                       const struct ls_table_column *column)
 {
-    LS_AUTO_BUF struct ls_ctl_buf bytes = {0};
+    LS_AUTO_BUF struct ls_ctl_buf bytes = {};
 
     if (!ls_describe_bytes(&bytes, type, v, column)) {
         ls_ctl_buf_add(b, "(corrupt)");
@@ -256,7 +256,7 @@ void ls_describe_value(struct ls_ctl_buf *b, const struct ls_column *type, struc
 static json_t *bytes_json(const struct ls_column *type, struct ls_value v,
                           const struct ls_table_column *column)
 {
-    LS_AUTO_BUF struct ls_ctl_buf bytes = {0}, hex = {0};
+    LS_AUTO_BUF struct ls_ctl_buf bytes = {}, hex = {};
 
     if (!ls_describe_bytes(&bytes, type, v, column)) {
         return json_pack("{s:b}", "corrupt", true);
@@ -273,7 +273,7 @@ static json_t *value_json(const struct ls_column *type, struct ls_value v,
                           const struct ls_table_column *column)
 {
     enum ls_value_class class = ls_column_class(type);
-    LS_AUTO_BUF struct ls_ctl_buf b = {0};
+    LS_AUTO_BUF struct ls_ctl_buf b = {};
     size_t size = 0;
     char *end;
 
@@ -335,7 +335,7 @@ json_t *ls_describe_row(int64_t seqno, enum ls_row_kind kind, const struct ls_ta
 static void print_image(const char *label, const struct ls_table_map *map,
                         const struct ls_value *values, const struct ls_columns *columns)
 {
-    LS_AUTO_BUF struct ls_ctl_buf line = {0};
+    LS_AUTO_BUF struct ls_ctl_buf line = {};
 
     for (uint32_t i = 0; i < map->count; i++) {
         if (values[i].state != LS_VALUE_ABSENT) {

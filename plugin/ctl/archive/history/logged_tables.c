@@ -29,13 +29,13 @@ void ls_schema_close(struct ls_schema *s)
     json_decref(s->tables);
     ls_columns_free(&s->last);
     ls_history_close(&s->history);
-    *s = (struct ls_schema){0};
+    *s = (struct ls_schema){};
 }
 
 static enum ls_rc collect(void *ctx, const struct ls_change *c, struct ls_error *err)
 {
     struct ls_schema *s = ctx;
-    struct ls_ctl_buf text = {0};
+    struct ls_ctl_buf text = {};
 
     if (c->event.type == LS_EVENT_QUERY) {
         ls_ctl_buf_bytes(&text, c->text, c->text_size);
@@ -140,7 +140,7 @@ static const struct ls_later_statement *find_between(const struct ls_schema *s, 
 enum ls_rc ls_schema_columns(struct ls_schema *s, int64_t seqno, const char *db, const char *table,
                              struct ls_error *err)
 {
-    LS_AUTO_BUF struct ls_ctl_buf key = {0};
+    LS_AUTO_BUF struct ls_ctl_buf key = {};
 
     LS_TRY(seqno > s->history.seqno ? ls_schema_catch_up(s, err) : LS_OK);
     ls_ctl_buf_sql(&key, "`%s`.`%s`", db, table);
@@ -152,7 +152,7 @@ enum ls_rc ls_schema_columns(struct ls_schema *s, int64_t seqno, const char *db,
     }
     const struct ls_later_statement *change = find_between(s, known, seqno, db, table);
     if (change != NULL) {
-        LS_AUTO_BUF struct ls_ctl_buf text = {0};
+        LS_AUTO_BUF struct ls_ctl_buf text = {};
 
         ls_words_add_excerpt(&text, &change->sql, 120);
         return ls_error_set(err, LS_E_VERSION,

@@ -50,7 +50,7 @@ bool ls_repair_record_add(struct ls_ctl_buf *record, const json_t *table, bool i
                                   "name", json_object_get(table, "name"), "type",
                                   json_object_get(table, "type"), "local_zone", in_local_zone);
     LS_AUTO char *text = json_dumps(head, JSON_COMPACT);
-    LS_AUTO_BY(ls_repair_pieces_free) struct ls_repair_pieces images = {0};
+    LS_AUTO_BY(ls_repair_pieces_free) struct ls_repair_pieces images = {};
     bool valid = text != NULL && ls_repair_add_images(&images, shape, rows->at, rows->count);
 
     if (valid) {
@@ -171,10 +171,10 @@ static bool send_all(struct ls_ctl_node *n, const struct ls_repair_shape *shape,
 
 static bool replace_rows(struct ls_ctl_node *n, const struct table *t)
 {
-    LS_AUTO_BY(ls_ctl_layout_free) struct ls_ctl_layout layout = {0};
-    LS_AUTO_BY(ls_repair_shape_free) struct ls_repair_shape shape = {0};
-    LS_AUTO_BY(ls_repair_rows_free) struct ls_repair_rows own = {0};
-    LS_AUTO_BY(ls_repair_pieces_free) struct ls_repair_pieces old = {0};
+    LS_AUTO_BY(ls_ctl_layout_free) struct ls_ctl_layout layout = {};
+    LS_AUTO_BY(ls_repair_shape_free) struct ls_repair_shape shape = {};
+    LS_AUTO_BY(ls_repair_rows_free) struct ls_repair_rows own = {};
+    LS_AUTO_BY(ls_repair_pieces_free) struct ls_repair_pieces old = {};
     bool ok = ls_verify_layout(n, t->head, &layout) && ls_repair_shape_read(n, &layout, &shape);
     struct ls_ctl_layout fine = ls_ctl_layout_fine(&layout);
 
@@ -217,7 +217,7 @@ static bool take_field(struct ls_ctl_node *n, struct ls_reader *r, struct table 
 bool ls_repair_record_apply(struct ls_ctl_node *n, const struct ls_ctl_buf *record)
 {
     struct ls_reader r = ls_reader_init(record->text, record->size);
-    LS_AUTO_BY(free_table) struct table t = {0};
+    LS_AUTO_BY(free_table) struct table t = {};
     bool ok = ls_ctl_exec(n, "START TRANSACTION");
 
     while (ok && ls_reader_left(&r) > 0) {

@@ -11,7 +11,7 @@ static void compare_bytes(struct ls_ctl_buf *b, const struct ls_column *type, st
                           const struct ls_table_column *column, bool exact)
 {
     const char *name = column->name, *charset = column->charset;
-    LS_AUTO_BUF struct ls_ctl_buf bytes = {0};
+    LS_AUTO_BUF struct ls_ctl_buf bytes = {};
 
     ls_describe_bytes(&bytes, type, v, column);
     if (exact && bytes.size >= DIGEST_FROM_BYTES) {

@@ -88,10 +88,10 @@ bool ls_source_is_bucket(void)
 enum ls_ctl_exit ls_source_fetch(const struct ls_mirror_wish *wish, struct ls_source *out)
 {
     struct ls_bucket *bucket = NULL;
-    struct ls_error err = {0};
+    struct ls_error err = {};
     char *dir = NULL;
 
-    *out = (struct ls_source){0};
+    *out = (struct ls_source){};
     if (ls_catalog_open(ls_source_choice.from, &bucket) != LS_CTL_OK) {
         return LS_CTL_USAGE;
     }
@@ -118,7 +118,7 @@ void ls_source_free(struct ls_source *s)
     ls_mirror_destroy(s->mirror);
     free(s->dir);
     free(s->key_file);
-    *s = (struct ls_source){0};
+    *s = (struct ls_source){};
 }
 
 enum ls_ctl_exit ls_source_fail(const struct ls_error *err)

@@ -13,10 +13,8 @@ struct ls_source_choice {
 extern struct ls_source_choice ls_source_choice;
 
 #define LS_SOURCE_KEY_OPTION                                                                       \
-    {                                                                                              \
-        "key-file", "FILE", "The keys of an encrypted log. Default: the server's `log.key_file`.", \
-            .text = &ls_source_choice.key_file                                                     \
-    }
+    {"key-file", "FILE", "The keys of an encrypted log. Default: the server's `log.key_file`.",    \
+     .text = &ls_source_choice.key_file}
 #define LS_SOURCE_OPTIONS                                                                          \
     {"from", "DIR",                                                                                \
      "Read the log in this data directory, `gcache.dir` or archive, or a discarded commit's "      \

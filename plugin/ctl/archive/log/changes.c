@@ -37,7 +37,7 @@ enum ls_rc ls_changes_read_header(struct ls_log_reader *r, const struct ls_entry
                                   struct ls_ws_header *out, uint32_t *data_size,
                                   struct ls_error *err)
 {
-    uint8_t bytes[LS_WS_HEADER_SIZE] = {0};
+    uint8_t bytes[LS_WS_HEADER_SIZE] = {};
     enum ls_rc rc =
         e->size >= sizeof(bytes) ? ls_log_reader_read(r, bytes, sizeof(bytes), err) : LS_OK;
     struct ls_reader in = ls_reader_init(bytes, sizeof(bytes));
@@ -160,7 +160,7 @@ enum ls_rc ls_changes_read_record(struct ls_log_reader *r, const struct ls_entry
     uint32_t size;
     enum ls_rc rc = ls_changes_read_header(r, e, &header, &size, err);
 
-    *out = (struct ls_record_summary){0};
+    *out = (struct ls_record_summary){};
     if (rc != LS_OK || (header.flags & LS_WS_CHANGE) == 0) {
         return rc;
     }

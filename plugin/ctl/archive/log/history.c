@@ -24,7 +24,7 @@
 #define CONTROL_BYTES                                                                              \
     (LS_CONFIG_MAX_BYTES > LS_DIGEST_REPORT_SIZE_MAX ? LS_CONFIG_MAX_BYTES                         \
                                                      : LS_DIGEST_REPORT_SIZE_MAX)
-_Static_assert(LS_LOCK_HEADER_MAX + LS_LOCK_PART_MAX <= CONTROL_BYTES, "a record of locks fits");
+static_assert(LS_LOCK_HEADER_MAX + LS_LOCK_PART_MAX <= CONTROL_BYTES, "a record of locks fits");
 
 /* The fragments so far of a streaming transaction. */
 struct ls_history_stream {
@@ -58,7 +58,7 @@ static void clear_transaction(struct ls_transaction *t)
     ls_ctl_buf_free(&t->note);
     free(t->premise_query);
     free(t->premise_value);
-    *t = (struct ls_transaction){0};
+    *t = (struct ls_transaction){};
 }
 
 static void forget(struct ls_history *h)
@@ -80,7 +80,7 @@ void ls_history_close(struct ls_history *h)
     ls_log_files_free(&h->files);
     free(h->streams);
     free(h->held);
-    *h = (struct ls_history){0};
+    *h = (struct ls_history){};
 }
 
 static enum ls_rc start_at(struct ls_history *h, size_t part, int64_t after, struct ls_error *err)
@@ -88,7 +88,7 @@ static enum ls_rc start_at(struct ls_history *h, size_t part, int64_t after, str
     LS_TRY(ls_log_reader_seek(h->reader, part, err));
     LS_TRY(ls_log_reader_seek(h->scout, part, err));
     if (!ls_log_reader_config(h->reader, &h->config)) {
-        h->config = (struct ls_config){0};
+        h->config = (struct ls_config){};
     }
     forget(h);
     h->held->valid = false;
@@ -312,7 +312,7 @@ static enum ls_rc read_note(struct ls_history *h, struct ls_error *err)
     }
     if (rc == LS_OK && t->fate == LS_FATE_DROPPED) {
         t->fate = LS_FATE_EXECUTED;
-        t->ending = (struct ls_ending){0};
+        t->ending = (struct ls_ending){};
         t->replacement = ls_alloc(LS_DROP_TEXT_SIZE);
         if (!ls_note_drop_text(view.unordered, view.unordered_size, t->replacement)) {
             rc = ls_error_set(err, LS_E_PROTO, "it does not name the table that it has dropped");

@@ -29,7 +29,7 @@ void ls_fates_clear(struct ls_fates *f)
     free(f->notes);
     free(f->errors);
     free(f->doubts);
-    *f = (struct ls_fates){0};
+    *f = (struct ls_fates){};
 }
 
 static struct ls_fate_note *find(const struct ls_fates *f, int64_t seqno)

@@ -242,7 +242,7 @@ enum ls_rc ls_ddl_outcomes_compare(const struct ls_rulings *r, const struct ls_t
                                    size_t *failed_alike, struct ls_error *err)
 {
     const bool succeeded = a->vote == LS_VOTE_SUCCESS;
-    LS_AUTO_BUF struct ls_ctl_buf text = {0};
+    LS_AUTO_BUF struct ls_ctl_buf text = {};
 
     if (a->refused) { /* its error may have come from another server, so none can be compared */
         if (++*failed_alike <= FAILURES_NAMED) {

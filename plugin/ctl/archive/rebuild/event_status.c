@@ -23,7 +23,7 @@ static enum ls_rc fail(const struct ls_ctl_node *n, struct ls_error *err)
 
 static json_t *ask_cluster(const char *uuid)
 {
-    LS_AUTO_BY(ls_ctl_cluster_close) struct ls_ctl_cluster cluster = {0};
+    LS_AUTO_BY(ls_ctl_cluster_close) struct ls_ctl_cluster cluster = {};
     json_t *known = json_array();
 
     ls_ctl_cluster_open(&cluster);

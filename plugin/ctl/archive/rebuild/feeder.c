@@ -289,7 +289,7 @@ static enum ls_rc keep_last_event(void *ctx, const struct ls_change *c, struct l
 static enum ls_rc send_derived(struct ls_feeder *f, struct ls_history *h, struct ls_feed_item item,
                                struct ls_error *err)
 {
-    LS_AUTO_BUF struct ls_ctl_buf event = {0};
+    LS_AUTO_BUF struct ls_ctl_buf event = {};
 
     LS_TRY(ls_changes_each(h, keep_last_event, &event, err));
     item.flags = h->transaction.flags;

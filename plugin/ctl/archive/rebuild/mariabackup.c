@@ -134,7 +134,7 @@ static enum ls_rc begin_copy(struct ls_argv *argv, const char *dir, struct ls_ct
 enum ls_rc ls_mariabackup_copy(const char *dir, const char *output, struct ls_ctl_node *n,
                                int64_t expected_bytes, struct ls_error *err)
 {
-    LS_AUTO_BY(ls_argv_free) struct ls_argv argv = {0};
+    LS_AUTO_BY(ls_argv_free) struct ls_argv argv = {};
     LS_AUTO char *password = NULL;
 
     LS_TRY(begin_copy(&argv, dir, n, &password, err));
@@ -242,7 +242,7 @@ enum ls_rc ls_mariabackup_stream(const char *dir, const char *output, struct ls_
                       .node = n,
                       .pack = pack,
                       .least_lead = INT64_MAX};
-    LS_AUTO_BY(ls_argv_free) struct ls_argv argv = {0};
+    LS_AUTO_BY(ls_argv_free) struct ls_argv argv = {};
     LS_AUTO char *password = NULL;
 
     LS_TRY(begin_copy(&argv, dir, n, &password, err));
@@ -267,7 +267,7 @@ enum ls_rc ls_mariabackup_stream(const char *dir, const char *output, struct ls_
 enum ls_rc ls_mariabackup_prepare(const char *copy, const char *output, struct ls_error *err)
 {
     static const char *const prefixes[] = {"xtrabackup", "mariadb_backup"};
-    LS_AUTO_BY(ls_argv_free) struct ls_argv argv = {0};
+    LS_AUTO_BY(ls_argv_free) struct ls_argv argv = {};
 
     for (size_t i = 0; i < sizeof(prefixes) / sizeof(prefixes[0]); i++) {
         LS_AUTO char *path = ls_ctl_format("%s/%s_galera_info", copy, prefixes[i]);

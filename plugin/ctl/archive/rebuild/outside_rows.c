@@ -23,7 +23,7 @@ enum ls_rc ls_outside_rows_count_tables(struct ls_ctl_node *n, struct ls_outside
         ls_ctl_value(n, "SELECT COUNT(*) FROM information_schema.ENGINES" OUTSIDE);
 
     LS_TRY(ls_check_query(engines != NULL, n, err));
-    *count = (struct ls_outside_tables){0};
+    *count = (struct ls_outside_tables){};
     if (strtoll(engines, NULL, 10) > 0) {
         LS_AUTO_RESULT MYSQL_RES *result = ls_ctl_query(
             n, "SELECT ENGINE IN (" REMOTE_ENGINES ") FROM information_schema.TABLES" OUTSIDE);

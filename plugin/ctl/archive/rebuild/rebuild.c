@@ -61,7 +61,7 @@ static enum ls_rc make_temporary(char **path, struct ls_error *err)
 static enum ls_ctl_exit open_mirror(struct ls_rebuild *r)
 {
     struct ls_bucket *bucket = NULL;
-    struct ls_error err = {0};
+    struct ls_error err = {};
     char *dir = NULL;
 
     if (ls_catalog_open(r->store, &bucket) != LS_CTL_OK) {
@@ -158,7 +158,7 @@ static enum ls_rc check_backup(const struct ls_backup *b, struct ls_error *err)
 static bool fall_back(struct ls_rebuild *r)
 {
     struct ls_restore_goal goal = r->goal;
-    struct ls_error why = {0};
+    struct ls_error why = {};
 
     goal.timeline = r->route.timeline;
     goal.ancestry = NULL; /* that timeline is proven */
@@ -418,7 +418,7 @@ static enum ls_rc replay(struct ls_rebuild *r, int64_t has, struct ls_error *err
     const struct ls_route *route = &r->route;
     bool extended = route->archived < route->seqno;
     int64_t turn = extended ? route->log_from : route->seqno;
-    LS_AUTO_BY(ls_history_close) struct ls_history archived = {0}, local = {0};
+    LS_AUTO_BY(ls_history_close) struct ls_history archived = {}, local = {};
 
     if (has == route->backup->pos.seqno && route->count == 0) {
         return LS_OK;
@@ -481,7 +481,7 @@ static enum ls_rc prepare(const struct ls_rebuild *r, const char *datadir, int64
 
 static enum ls_rc remove_files(const char *datadir, struct ls_error *err)
 {
-    LS_AUTO_BY(ls_file_list_free) struct ls_file_list list = {0};
+    LS_AUTO_BY(ls_file_list_free) struct ls_file_list list = {};
 
     LS_TRY(ls_file_list_dir(datadir, "", "", &list, err));
     for (size_t i = 0; i < list.count; i++) {

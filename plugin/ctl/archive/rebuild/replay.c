@@ -40,8 +40,8 @@ struct statement {
 /* The nodes have written a repair at its barrier, and its rows follow later in the log. */
 static enum ls_rc repeat_repair(struct replay *r, const char *id, struct ls_error *err)
 {
-    LS_AUTO_BUF struct ls_ctl_buf record = {0};
-    LS_AUTO_BY(ls_history_close) struct ls_history sequel = {0};
+    LS_AUTO_BUF struct ls_ctl_buf record = {};
+    LS_AUTO_BY(ls_history_close) struct ls_history sequel = {};
     const struct ls_log_files *log = &r->history->files;
     int64_t seqno = r->transaction->seqno;
 
@@ -140,7 +140,7 @@ static enum ls_rc execute_conversion(struct replay *r, const struct statement *s
 static enum ls_rc apply_statement(struct replay *r, struct ls_error *err)
 {
     const struct ls_transaction *t = r->transaction;
-    LS_AUTO_BUF struct ls_ctl_buf excerpt = {0};
+    LS_AUTO_BUF struct ls_ctl_buf excerpt = {};
     struct statement s = {.excerpt = &excerpt};
 
     LS_TRY(ls_changes_each(r->history, read_statement, &s, err));

@@ -17,7 +17,7 @@ void ls_route_free(struct ls_route *route)
 {
     json_decref(route->last);
     json_decref(route->next);
-    *route = (struct ls_route){0};
+    *route = (struct ls_route){};
 }
 
 bool ls_goal_is_latest(const struct ls_restore_goal *goal)
@@ -72,7 +72,7 @@ static json_t *describe_next(struct ls_history *h, int64_t after)
 
     h->upto = INT64_MAX;
     if (read_next(h, after)) {
-        (void)ls_describe_transaction(h, &(struct ls_ctl_list){0}, &out, &matches, &ignored);
+        (void)ls_describe_transaction(h, &(struct ls_ctl_list){}, &out, &matches, &ignored);
     }
     return out;
 }
@@ -155,7 +155,7 @@ static enum ls_rc walk(const struct ls_restore_goal *goal, struct ls_history *h,
 {
     const struct ls_transaction *t = &h->transaction;
     int64_t start = route->mark.seqno, last = 0;
-    LS_AUTO_BY(ls_ddl_outcomes_free) struct ls_ddl_outcomes endings = {0};
+    LS_AUTO_BY(ls_ddl_outcomes_free) struct ls_ddl_outcomes endings = {};
     enum ls_rc rc = ls_history_seek(h, start, err);
 
     h->upto = goal->seqno;
@@ -194,7 +194,7 @@ enum ls_rc ls_route_open(const struct ls_restore_goal *goal, int timeline,
     struct ls_mirror_wish wish = {.backup = b, .last_seqno = goal->seqno, .until_s = goal->time_s};
     LS_AUTO char *dir = ls_timeline_dir(goal->store, timeline);
 
-    *h = (struct ls_history){0};
+    *h = (struct ls_history){};
     LS_TRY(goal->mirror != NULL ? ls_mirror_fetch(goal->mirror, timeline, &wish, err) : LS_OK);
     LS_TRY(ls_history_open(h, dir, goal->key_file, err) == LS_OK ? LS_OK : err->code);
     h->files.supply = goal->mirror != NULL ? ls_mirror_supply : NULL;
@@ -268,7 +268,7 @@ static enum ls_rc try_timeline(const struct ls_restore_goal *goal, const struct 
     enum ls_rc rc;
 
     do {
-        LS_AUTO_BY(ls_history_close) struct ls_history h = {0};
+        LS_AUTO_BY(ls_history_close) struct ls_history h = {};
 
         ls_route_free(route);
         route->timeline = timeline;
@@ -394,8 +394,8 @@ static enum ls_rc try_timelines(const struct ls_restore_goal *goal,
 {
     int newest = goal->timeline != 0 ? goal->timeline : ls_timeline_newest(goal->store);
     int oldest = goal->timeline != 0 ? newest : 1;
-    LS_AUTO_BUF struct ls_ctl_buf reasons = {0};
-    struct ls_error other = {0};
+    LS_AUTO_BUF struct ls_ctl_buf reasons = {};
+    struct ls_error other = {};
     enum ls_rc rc = LS_OK;
 
     for (int timeline = newest; rc == LS_OK && timeline >= oldest && timeline > 0; timeline--) {
@@ -484,7 +484,7 @@ enum ls_rc ls_route_find(const struct ls_restore_goal *goal, const struct ls_bac
 {
     const struct ls_backup *newest = find_newest(goal, backups);
 
-    *out = (struct ls_route){0};
+    *out = (struct ls_route){};
     if (newest == NULL) {
         return ls_error_set(err, LS_E_NOTFOUND, "there is no %sbackup from before that point",
                             goal->backup != NULL ? "such " : "");
@@ -540,7 +540,7 @@ enum ls_rc ls_route_extend(const struct ls_restore_goal *goal, const char *log_d
     struct ls_route rest = {.backup = route->backup, .mark = route->mark};
     struct ls_restore_goal local = *goal;
     enum ls_relation relation = LS_RELATION_DIFFERS;
-    LS_AUTO_BY(ls_history_close) struct ls_history h = {0};
+    LS_AUTO_BY(ls_history_close) struct ls_history h = {};
 
     if (!ls_identity_is_in(log_dir)) {
         return LS_E_NOTFOUND;

@@ -49,7 +49,7 @@ static enum ls_rc launch(struct ls_scratch *s, const char *const *purpose, struc
                                         "--skip-innodb-buffer-pool-load-at-startup",
                                         "--loose-skip-strict-password-validation",
                                         NULL};
-    LS_AUTO_BY(ls_argv_free) struct ls_argv a = {0};
+    LS_AUTO_BY(ls_argv_free) struct ls_argv a = {};
     LS_AUTO char *server_id = ls_ctl_server_setting("server-id"); /* see ls_scheduled_adopt() */
     LS_AUTO char *plugins = ls_ctl_server_setting("plugin-dir");
     LS_AUTO char *file = ls_ctl_format("%s/backup-my.cnf", s->datadir);
@@ -176,7 +176,7 @@ static enum ls_rc launch_with_provider(struct ls_scratch *s, struct ls_error *er
                                         "--binlog-format=ROW",
                                         "--binlog-annotate-row-events=OFF",
                                         NULL};
-    LS_AUTO_BY(ls_argv_free) struct ls_argv purpose = {0};
+    LS_AUTO_BY(ls_argv_free) struct ls_argv purpose = {};
     LS_AUTO char *domain = ls_settings_gtid_domain(s->backup->record), *provider = NULL;
     LS_AUTO char *patches = ls_ctl_provider_setting("server.patches");
 
@@ -286,7 +286,7 @@ void ls_scratch_close(struct ls_scratch *s)
     free(s->dir);
     free(s->output);
     free(s->zone);
-    *s = (struct ls_scratch){0};
+    *s = (struct ls_scratch){};
 }
 
 /* ---- its tables ---- */

@@ -163,7 +163,7 @@ enum ls_rc ls_settings_write(const json_t *record, const struct ls_ctl_list *opt
                              const char *datadir, struct ls_error *err)
 {
     LS_AUTO char *path = ls_ctl_format("%s/backup-my.cnf", datadir), *text = NULL;
-    LS_AUTO_BUF struct ls_ctl_buf file = {0};
+    LS_AUTO_BUF struct ls_ctl_buf file = {};
     const char *name;
     json_t *value;
     size_t size, i;
@@ -311,7 +311,7 @@ static void add_block(struct ls_ctl_buf *b, const json_t *zone, size_t count, un
 {
     static const char start[32] = "TZif2", name[] = "LOCAL";
     uint64_t offsets[OFFSETS_MAX];
-    LS_AUTO_BUF struct ls_ctl_buf places = {0};
+    LS_AUTO_BUF struct ls_ctl_buf places = {};
     size_t known = 0;
 
     for (size_t i = 0; i < count; i++) {
@@ -344,7 +344,7 @@ enum ls_rc ls_zone_write(const json_t *record, const char *dir, char **setting,
                          struct ls_error *err)
 {
     const json_t *zone = json_object_get(record, "zone");
-    LS_AUTO_BUF struct ls_ctl_buf file = {0};
+    LS_AUTO_BUF struct ls_ctl_buf file = {};
 
     *setting = NULL;
     if (zone == NULL) {

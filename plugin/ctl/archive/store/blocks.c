@@ -79,7 +79,7 @@ void ls_blocks_free(struct ls_blocks *all)
     }
     free(all->dir);
     json_decref(all->files);
-    *all = (struct ls_blocks){0};
+    *all = (struct ls_blocks){};
 }
 
 /* A hash that cannot be read only makes the backup larger. */

@@ -151,7 +151,7 @@ static bool note_folder(void *ctx, const char *name, uint64_t size)
 enum ls_rc ls_bucket_listing_unfinished(const struct ls_bucket_listing *s, size_t first_kept,
                                         json_t *names, struct ls_error *err)
 {
-    LS_AUTO_BY(ls_listing_free) struct ls_listing folders = {0};
+    LS_AUTO_BY(ls_listing_free) struct ls_listing folders = {};
 
     LS_TRY(ls_bucket_list(s->bucket, LS_CATALOG_DATA, NULL, note_folder, &folders, err));
     for (size_t i = 0; i < folders.count; i++) {
@@ -170,7 +170,7 @@ enum ls_rc ls_bucket_listing_unfinished(const struct ls_bucket_listing *s, size_
 enum ls_rc ls_bucket_listing_prune(const struct ls_bucket_listing *s, size_t first_kept,
                                    struct ls_error *err)
 {
-    LS_AUTO_BY(ls_listing_free) struct ls_listing folders = {0};
+    LS_AUTO_BY(ls_listing_free) struct ls_listing folders = {};
     enum ls_rc rc = ls_bucket_list(s->bucket, LS_CATALOG_DATA, NULL, note_folder, &folders, err);
 
     for (size_t i = first_kept; rc == LS_OK && i-- > 0;) {

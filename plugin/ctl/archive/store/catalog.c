@@ -14,7 +14,7 @@
 
 enum ls_ctl_exit ls_catalog_open(const char *url, struct ls_bucket **out)
 {
-    struct ls_error err = {0};
+    struct ls_error err = {};
 
     return ls_bucket_open(url, out, &err) == LS_OK
                ? LS_CTL_OK
@@ -78,7 +78,7 @@ static bool note_record(void *ctx, const char *name, uint64_t size)
 static enum ls_rc list_records(struct ls_bucket *b, struct ls_listing *out, struct ls_error *err)
 {
     static bool warned;
-    struct records r = {0};
+    struct records r = {};
     enum ls_rc rc = ls_bucket_list(b, RECORDS, NULL, note_record, &r, err);
 
     *out = r.names;
@@ -133,14 +133,14 @@ const struct ls_backup *ls_catalog_newest(const struct ls_backups *list)
 /* LS_E_NOTFOUND: there is none. */
 static enum ls_rc read_mark(struct ls_bucket *b, struct ls_error *err)
 {
-    LS_AUTO_BUF struct ls_ctl_buf text = {0};
+    LS_AUTO_BUF struct ls_ctl_buf text = {};
 
     return ls_bucket_get(b, MARK, &text, err);
 }
 
 enum ls_rc ls_catalog_is_used(struct ls_bucket *b, bool *used, struct ls_error *err)
 {
-    LS_AUTO_BY(ls_listing_free) struct ls_listing names = {0};
+    LS_AUTO_BY(ls_listing_free) struct ls_listing names = {};
 
     LS_TRY(list_records(b, &names, err));
     enum ls_rc rc = read_mark(b, err);
@@ -173,7 +173,7 @@ static bool are_keys_proven(struct ls_bucket *b)
     struct ls_error ignored;
 
     for (size_t i = 0; witnesses[i] != NULL && (rc == LS_E_NOTFOUND || rc == LS_E_CORRUPT); i++) {
-        LS_AUTO_BUF struct ls_ctl_buf text = {0};
+        LS_AUTO_BUF struct ls_ctl_buf text = {};
 
         rc = ls_bucket_get(b, witnesses[i], &text, &ignored);
     }
@@ -182,7 +182,7 @@ static bool are_keys_proven(struct ls_bucket *b)
 
 enum ls_rc ls_catalog_list(struct ls_bucket *bucket, struct ls_backups *out, struct ls_error *err)
 {
-    LS_AUTO_BY(ls_listing_free) struct ls_listing names = {0};
+    LS_AUTO_BY(ls_listing_free) struct ls_listing names = {};
     enum ls_rc rc = list_records(bucket, &names, err);
     bool lacks_key = false;
 

@@ -155,7 +155,7 @@ static enum ls_rc copy_pieces(struct ls_mirror *m, const char *dir, size_t from,
     const struct ls_piece_id *ids = m->pieces.items;
     struct ls_pool *pool = ls_pool_create(m->bucket);
     struct ls_log_copy *copy = NULL;
-    LS_AUTO_BUF struct ls_ctl_buf piece = {0};
+    LS_AUTO_BUF struct ls_ctl_buf piece = {};
     enum ls_rc rc = ls_log_copy_open(dir, ls_bucket_key_file(m->bucket), &copy, err);
     bool intact = rc == LS_OK;
 
@@ -193,7 +193,7 @@ static enum ls_rc fill_segment(void *ctx, const char *dir, const struct ls_piece
     struct ls_mirror *m = ctx;
     struct ls_pool *pool = ls_pool_create(m->bucket);
     struct ls_log_copy *copy = NULL;
-    LS_AUTO_BUF struct ls_ctl_buf piece = {0};
+    LS_AUTO_BUF struct ls_ctl_buf piece = {};
     enum ls_rc rc = ls_log_copy_open(dir, ls_bucket_key_file(m->bucket), &copy, err);
     bool intact;
 
@@ -256,7 +256,7 @@ static size_t find_end(struct ls_mirror *m, size_t first, const struct ls_mirror
     const struct ls_piece_id *ids = m->pieces.items;
     size_t end = first + 1, margin = 0;
 
-    m->shortfall = (struct ls_error){0};
+    m->shortfall = (struct ls_error){};
     for (; end < m->pieces.count && !is_chapter(m, end); end++) {
         if (!ls_piece_follows(&ids[end - 1], &ids[end])) {
             ls_error_set(&m->shortfall, LS_E_CORRUPT,
@@ -302,7 +302,7 @@ static enum ls_rc empty_directory(struct ls_mirror *m, struct ls_error *err)
     enum ls_rc rc = m->first.end_index != 0 ? ls_folder_remove(dir, true, err) : LS_OK;
 
     ls_segment_cache_clear(&m->cache);
-    m->first = m->last = (struct ls_piece_id){0};
+    m->first = m->last = (struct ls_piece_id){};
     return rc;
 }
 

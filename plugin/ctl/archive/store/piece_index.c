@@ -25,17 +25,17 @@ static void append(struct ls_pieces *p, const struct ls_piece_id *items, size_t 
 static enum ls_rc list_chapters(struct ls_bucket *b, int timeline, struct ls_pieces *out,
                                 struct ls_error *err)
 {
-    *out = (struct ls_pieces){0};
+    *out = (struct ls_pieces){};
     return ls_pieces_gather(b, timeline, &(struct ls_piece_search){.chapters = true}, out, err);
 }
 
 enum ls_rc ls_chapters_find_last(struct ls_bucket *b, int timeline, struct ls_piece_id *out,
                                  struct ls_error *err)
 {
-    LS_AUTO_BY(ls_pieces_free) struct ls_pieces chapters = {0};
+    LS_AUTO_BY(ls_pieces_free) struct ls_pieces chapters = {};
     enum ls_rc rc = list_chapters(b, timeline, &chapters, err);
 
-    *out = chapters.count > 0 ? chapters.items[chapters.count - 1] : (struct ls_piece_id){0};
+    *out = chapters.count > 0 ? chapters.items[chapters.count - 1] : (struct ls_piece_id){};
     return rc;
 }
 
@@ -71,7 +71,7 @@ static enum ls_rc add_rest(struct ls_bucket *b, int timeline, const struct ls_pi
     uint64_t begin = p->items[0].base_index;
     uint64_t known = p->items[p->count - 1].end_index - 1; /* p has all that end up to here */
     const struct ls_piece_id *last = NULL;
-    LS_AUTO_BY(ls_pieces_free) struct ls_pieces tail = {0};
+    LS_AUTO_BY(ls_pieces_free) struct ls_pieces tail = {};
     enum ls_rc rc = LS_OK;
 
     for (size_t i = 0; rc == LS_OK && i < chapters->count; i++) {
@@ -119,10 +119,10 @@ static bool hides_branch(const struct ls_pieces *chapters, const struct ls_piece
 enum ls_rc ls_chapters_outline(struct ls_bucket *b, int timeline, struct ls_pieces *out,
                                struct ls_error *err)
 {
-    LS_AUTO_BY(ls_pieces_free) struct ls_pieces chapters = {0}, used = {0};
+    LS_AUTO_BY(ls_pieces_free) struct ls_pieces chapters = {}, used = {};
     bool fits = true;
 
-    *out = (struct ls_pieces){0};
+    *out = (struct ls_pieces){};
     enum ls_rc rc =
         ls_pieces_gather(b, timeline, &(struct ls_piece_search){.most = PAGE_NAMES}, out, err);
     if (rc == LS_OK && out->count == PAGE_NAMES) {
@@ -170,10 +170,10 @@ static enum ls_rc read_chapter(struct ls_bucket *b, int timeline, const struct l
     struct ls_piece_search search = {.from_index = chapter->base_index + 1,
                                      .to_index = chapter->end_index};
     LS_AUTO char *name = ls_piece_name(timeline, chapter);
-    LS_AUTO_BUF struct ls_ctl_buf text = {0};
+    LS_AUTO_BUF struct ls_ctl_buf text = {};
     enum ls_rc rc = ls_bucket_get(b, name, &text, err);
 
-    *out = (struct ls_pieces){0};
+    *out = (struct ls_pieces){};
     ls_ctl_buf_add(&text, "\n");
     if (rc == LS_OK ? !parse(text.text, chapter, out)
                     : rc == LS_E_NOTFOUND || rc == LS_E_CORRUPT || rc == LS_E_INVAL) {
@@ -187,7 +187,7 @@ static enum ls_rc read_chapter(struct ls_bucket *b, int timeline, const struct l
 enum ls_rc ls_chapters_open(struct ls_bucket *b, int timeline, struct ls_pieces *outline,
                             size_t item, struct ls_error *err)
 {
-    LS_AUTO_BY(ls_pieces_free) struct ls_pieces run = {0};
+    LS_AUTO_BY(ls_pieces_free) struct ls_pieces run = {};
 
     LS_TRY(read_chapter(b, timeline, &outline->items[item], &run, err));
     append(&run, outline->items + item + 1, outline->count - item - 1);
@@ -201,7 +201,7 @@ enum ls_rc ls_chapters_contain(struct ls_bucket *b, int timeline, const struct l
 {
     size_t item = ls_pieces_find(outline, pos->index);
     const struct ls_pieces *p = outline;
-    LS_AUTO_BY(ls_pieces_free) struct ls_pieces run = {0};
+    LS_AUTO_BY(ls_pieces_free) struct ls_pieces run = {};
 
     *out = false;
     if (item < p->count && p->items[item].pieces > 0) {
@@ -221,7 +221,7 @@ static enum ls_rc write_chapter(struct ls_bucket *b, int timeline, const struct 
     struct ls_piece_id chapter = {.base_index = ids[0].base_index,
                                   .base_seqno = ids[0].base_seqno,
                                   .base_chain = ids[0].base_chain};
-    LS_AUTO_BUF struct ls_ctl_buf text = {0};
+    LS_AUTO_BUF struct ls_ctl_buf text = {};
 
     for (size_t i = 0; i < most && (i == 0 || ls_piece_follows(&ids[i - 1], &ids[i])); i++) {
         LS_AUTO char *name = ls_piece_name(timeline, &ids[i]);
@@ -240,7 +240,7 @@ static enum ls_rc write_chapter(struct ls_bucket *b, int timeline, const struct 
 
 enum ls_rc ls_chapters_extend(struct ls_bucket *b, int timeline, bool *wrote, struct ls_error *err)
 {
-    LS_AUTO_BY(ls_pieces_free) struct ls_pieces p = {0};
+    LS_AUTO_BY(ls_pieces_free) struct ls_pieces p = {};
     struct ls_piece_id last;
     enum ls_rc rc = ls_chapters_find_last(b, timeline, &last, err);
     struct ls_piece_search search = {.from_index = last.end_index,
@@ -293,7 +293,7 @@ static enum ls_rc audit(struct ls_bucket *b, int timeline, const struct ls_piece
 enum ls_rc ls_chapters_audit(struct ls_bucket *b, int timeline, const struct ls_pieces *pieces,
                              struct ls_error *err)
 {
-    LS_AUTO_BY(ls_pieces_free) struct ls_pieces chapters = {0};
+    LS_AUTO_BY(ls_pieces_free) struct ls_pieces chapters = {};
 
     LS_TRY(list_chapters(b, timeline, &chapters, err));
     return audit(b, timeline, &chapters, 0, pieces, err);
@@ -302,7 +302,7 @@ enum ls_rc ls_chapters_audit(struct ls_bucket *b, int timeline, const struct ls_
 enum ls_rc ls_chapters_audit_from(struct ls_bucket *b, int timeline, uint64_t index,
                                   struct ls_error *err)
 {
-    LS_AUTO_BY(ls_pieces_free) struct ls_pieces chapters = {0}, pieces = {0};
+    LS_AUTO_BY(ls_pieces_free) struct ls_pieces chapters = {}, pieces = {};
     enum ls_rc rc = list_chapters(b, timeline, &chapters, err);
     size_t from = 0;
 

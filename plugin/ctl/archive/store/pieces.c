@@ -250,22 +250,22 @@ enum ls_rc ls_pieces_gather(struct ls_bucket *b, int timeline, const struct ls_p
 void ls_pieces_free(struct ls_pieces *p)
 {
     free(p->items);
-    *p = (struct ls_pieces){0};
+    *p = (struct ls_pieces){};
 }
 
 enum ls_rc ls_pieces_find_last(struct ls_bucket *b, int timeline, uint64_t from_index,
                                struct ls_piece_id *out, struct ls_error *err)
 {
     struct ls_piece_id start = {.end_index = from_index};
-    LS_AUTO_BY(ls_pieces_free) struct ls_pieces p = {0};
+    LS_AUTO_BY(ls_pieces_free) struct ls_pieces p = {};
 
     LS_TRY(from_index == 0 ? ls_chapters_find_last(b, timeline, &start, err) : LS_OK);
     struct ls_piece_search search = {.from_index = start.end_index};
     LS_TRY(ls_pieces_gather(b, timeline, &search, &p, err));
     if (p.count == 0 && search.from_index > from_index) {
-        LS_TRY(ls_pieces_gather(b, timeline, &(struct ls_piece_search){0}, &p, err));
+        LS_TRY(ls_pieces_gather(b, timeline, &(struct ls_piece_search){}, &p, err));
     }
-    *out = p.count > 0 ? p.items[p.count - 1] : (struct ls_piece_id){0};
+    *out = p.count > 0 ? p.items[p.count - 1] : (struct ls_piece_id){};
     return LS_OK;
 }
 
@@ -273,7 +273,7 @@ enum ls_rc ls_piece_search(struct ls_bucket *b, int timeline, const struct ls_pi
                            const struct ls_log_pos *pos, bool *out, struct ls_error *err)
 {
     LS_AUTO char *name = ls_piece_name(timeline, id);
-    LS_AUTO_BUF struct ls_ctl_buf piece = {0};
+    LS_AUTO_BUF struct ls_ctl_buf piece = {};
     struct ls_piece_reader r;
     struct ls_entry e;
     enum ls_rc rc = ls_bucket_get(b, name, &piece, err);
@@ -290,7 +290,7 @@ enum ls_rc ls_pieces_contain(struct ls_bucket *b, int timeline, const struct ls_
                              bool *out, struct ls_error *err)
 {
     struct ls_piece_search search = {.from_index = pos->index, .most = CANDIDATES};
-    LS_AUTO_BY(ls_pieces_free) struct ls_pieces p = {0};
+    LS_AUTO_BY(ls_pieces_free) struct ls_pieces p = {};
     enum ls_rc rc = ls_pieces_gather(b, timeline, &search, &p, err);
 
     *out = false;
@@ -336,8 +336,8 @@ void ls_pieces_choose(struct ls_pieces *p)
 enum ls_rc ls_pieces_list(struct ls_bucket *b, int timeline, struct ls_pieces *out,
                           struct ls_error *err)
 {
-    *out = (struct ls_pieces){0};
-    enum ls_rc rc = ls_pieces_gather(b, timeline, &(struct ls_piece_search){0}, out, err);
+    *out = (struct ls_pieces){};
+    enum ls_rc rc = ls_pieces_gather(b, timeline, &(struct ls_piece_search){}, out, err);
 
     ls_pieces_choose(out);
     return rc;

@@ -49,7 +49,7 @@ void ls_policy_free(struct ls_policy *p)
 {
     json_decref(p->proposals);
     json_decref(p->stored);
-    *p = (struct ls_policy){0};
+    *p = (struct ls_policy){};
 }
 
 int64_t ls_policy_retention(const struct ls_policy *p)
@@ -158,7 +158,7 @@ enum ls_rc ls_policy_read(const char *store, struct ls_bucket *bucket,
     enum ls_rc rc = bucket != NULL ? ls_bucket_get_json(bucket, OBJECT, &stored, err)
                                    : ls_store_read_json(store, FILE_NAME, &stored, err);
 
-    *out = (struct ls_policy){0};
+    *out = (struct ls_policy){};
     LS_TRY(rc == LS_E_NOTFOUND || rc == LS_E_CORRUPT ? LS_OK : rc);
     if (!is_valid(stored)) {
         bool newer = ls_ctl_json_number(stored, "version", 0) > VERSION;
@@ -249,7 +249,7 @@ void ls_archive_close(struct ls_archive *a)
     ls_policy_free(&a->policy);
     ls_backups_free(&a->backups);
     ls_bucket_close(a->bucket);
-    *a = (struct ls_archive){0};
+    *a = (struct ls_archive){};
 }
 
 enum ls_rc ls_archive_admit(const struct ls_archive *a, const struct ls_ctl_node *n, bool may_begin,

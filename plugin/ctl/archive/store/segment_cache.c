@@ -40,7 +40,7 @@ void ls_segment_cache_clear(struct ls_segment_cache *c)
     }
     free(c->segments);
     free(c->dir);
-    *c = (struct ls_segment_cache){0};
+    *c = (struct ls_segment_cache){};
 }
 
 static enum ls_rc finish_last(struct ls_segment_cache *c, struct ls_error *err)
@@ -72,7 +72,7 @@ enum ls_rc ls_segment_cache_add(struct ls_segment_cache *c, const struct ls_piec
     if (c->count == 0 || ls_file_exists(next)) {
         LS_TRY(c->count > 0 ? finish_last(c, err) : LS_OK);
         c->segments = ls_resize_array(c->segments, c->count + 1, sizeof(*c->segments));
-        c->segments[c->count++] = (struct ls_pieces){0};
+        c->segments[c->count++] = (struct ls_pieces){};
     }
     struct ls_pieces *last = &c->segments[c->count - 1];
     last->items = ls_resize_array(last->items, last->count + 1, sizeof(*id));

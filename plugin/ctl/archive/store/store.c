@@ -278,7 +278,7 @@ enum ls_rc ls_backups_list(const char *store, bool unusable_too, struct ls_backu
                            struct ls_error *err)
 {
     LS_AUTO char *dir = ls_ctl_format("%s/backups", store);
-    LS_AUTO_BY(ls_file_list_free) struct ls_file_list list = {0};
+    LS_AUTO_BY(ls_file_list_free) struct ls_file_list list = {};
     enum ls_rc rc = ls_file_list_dir(dir, "", "Z", &list, err);
     bool has_objects = false;
 
@@ -340,7 +340,7 @@ void ls_backups_free(struct ls_backups *list)
         free_backup(&list->items[i]);
     }
     free(list->items);
-    *list = (struct ls_backups){0};
+    *list = (struct ls_backups){};
 }
 
 static enum ls_rc add_size(void *ctx, const struct ls_folder_entry *e, struct ls_error *err)

@@ -14,7 +14,7 @@ int ls_timeline_newest(const char *dir)
 {
     LS_AUTO char *logs = ls_ctl_format("%s/log", dir);
     char *end;
-    LS_AUTO_BY(ls_file_list_free) struct ls_file_list list = {0};
+    LS_AUTO_BY(ls_file_list_free) struct ls_file_list list = {};
     long newest = 0;
 
     (void)ls_file_list_dir(logs, "", "", &list, NULL);
@@ -88,7 +88,7 @@ enum ls_rc ls_timeline_end(const struct ls_log_files *log, struct ls_log_pos *ou
 enum ls_rc ls_timeline_relate(const struct ls_log_files *log, const struct ls_log_pos *pos,
                               enum ls_relation *out, struct ls_error *err)
 {
-    struct ls_log_pos found = {0};
+    struct ls_log_pos found = {};
 
     *out = LS_RELATION_BEGINS_AFTER;
     if (log->parts[0].index > pos->index) {

@@ -4,8 +4,6 @@
 
 #include "plugin/ctl/cli/text.h"
 
-#include <stdbool.h>
-
 #define LS_XB_PATH_SIZE 512
 
 enum ls_xb_type {

@@ -342,7 +342,7 @@ static enum ls_ctl_exit change_ca(struct adoption *a)
 /* The own key is on record, and with the last one the plain connections have ended. */
 static bool has_settled(const struct adoption *a)
 {
-    LS_AUTO_BY(ls_setup_ca_free) struct ls_setup_ca ca = {0};
+    LS_AUTO_BY(ls_setup_ca_free) struct ls_setup_ca ca = {};
     struct ls_error err;
     bool recorded =
         ls_setup_ca_read(&ca, &err) == LS_OK && ls_key_list_has(&a->trust.keys.trusted, &ca.id);

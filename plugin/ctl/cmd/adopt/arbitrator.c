@@ -70,7 +70,7 @@ static char *compose(const struct running *r, const struct ls_setup_member *m,
 {
     LS_AUTO char *kept = ls_setup_settings_keep_options(argument(r, "-o"));
     LS_AUTO char *own = ls_adopt_tls_options(tls, false);
-    struct ls_ctl_buf b = {0};
+    struct ls_ctl_buf b = {};
 
     ls_ctl_buf_add(&b, LS_SETUP_GARB_HEADING
                    "# 'lockstepctl adopt' has kept the former settings in " FORMER_FILE ".\n");
@@ -133,7 +133,7 @@ static enum ls_rc stop(int pid, struct ls_error *err)
 /* With a CA of its own, it also waits until that is on record. */
 static bool has_rejoined(struct ls_tls_trust *trust)
 {
-    LS_AUTO_BY(ls_setup_ca_free) struct ls_setup_ca ca = {0};
+    LS_AUTO_BY(ls_setup_ca_free) struct ls_setup_ca ca = {};
     struct ls_error err;
 
     ls_tls_trust_read_arbitrator(trust);
@@ -145,7 +145,7 @@ static bool has_rejoined(struct ls_tls_trust *trust)
 static enum ls_rc start(bool runs, struct ls_tls_trust *trust, struct ls_error *err)
 {
     struct ls_wait wait = ls_wait_begin(WAIT_US, POLL_US);
-    struct ls_setup_start s = {0};
+    struct ls_setup_start s = {};
     enum ls_rc rc = runs ? LS_OK : ls_local_arbitrator_start(&s, err);
 
     /* A start also fails if that of an interrupted command has come first. */
@@ -173,7 +173,7 @@ static enum ls_rc write_files(const struct ls_setup_member *m, const struct ls_a
 static bool begin(const struct running *r, struct ls_setup_member *m, enum ls_ctl_exit *code)
 {
     LS_AUTO char *root = ls_ctl_format("/proc/%d/root", r->pid), *settings = NULL;
-    LS_AUTO_BY(ls_adopt_tls_free) struct ls_adopt_tls tls = {0};
+    LS_AUTO_BY(ls_adopt_tls_free) struct ls_adopt_tls tls = {};
     struct ls_error err;
     bool go = false;
 
@@ -221,9 +221,9 @@ static enum ls_ctl_exit finish(const struct running *r, struct ls_tls_trust *tru
 enum ls_ctl_exit ls_adopt_arbitrator(void)
 {
     LS_AUTO struct ls_tls_trust *trust = ls_alloc(sizeof(*trust));
-    struct ls_setup_member m = {0};
+    struct ls_setup_member m = {};
     enum ls_ctl_exit code = LS_CTL_OK;
-    struct running r = {0};
+    struct running r = {};
     bool go, changed = true;
 
     find_running(&r);

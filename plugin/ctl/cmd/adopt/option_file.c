@@ -45,7 +45,7 @@ static void note_script_setting(const struct ls_ctl_setting *s, void *ctx)
 /* The first is not the scripts' own default. */
 static void add_script_group(struct ls_ctl_buf *b)
 {
-    bool differs[SCRIPT_SETTINGS] = {0};
+    bool differs[SCRIPT_SETTINGS] = {};
 
     (void)ls_ctl_option_files_read(note_script_setting, differs, NULL);
     differs[0] = true;
@@ -63,7 +63,7 @@ static char *cluster_address(const struct ls_ctl_node *n)
 {
     char *text = ls_ctl_server_setting("wsrep-cluster-address");
     LS_AUTO struct ls_cluster_url *url = ls_alloc(sizeof(*url));
-    LS_AUTO_BUF struct ls_ctl_buf peers = {0};
+    LS_AUTO_BUF struct ls_ctl_buf peers = {};
 
     if (text == NULL || ls_cluster_url_parse(text, url, NULL) != LS_OK || url->count == 0) {
         ls_setup_peers_add_members(&peers, n);
@@ -83,7 +83,7 @@ static char *compose(const struct ls_ctl_node *n, const struct ls_setup_member *
                      const char *tls_options)
 {
     LS_AUTO char *address = cluster_address(n);
-    struct ls_ctl_buf b = {0};
+    struct ls_ctl_buf b = {};
 
     ls_setup_settings_add_heading(&b);
     add_script_group(&b);

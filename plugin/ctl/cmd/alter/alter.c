@@ -191,7 +191,7 @@ static bool can_resume(struct alter *a, bool *can)
 static bool check(struct alter *a)
 {
     struct ls_alter_run *r = &a->run;
-    LS_AUTO_TABLE struct ls_alter_table shadow = {0};
+    LS_AUTO_TABLE struct ls_alter_table shadow = {};
 
     return (!a->job.owned || ls_alter_table_read(r, r->names.shadow, &shadow)) &&
            ls_alter_check_before(r, &a->plan, ls_alter_space_needed(&a->plan) - shadow.bytes);
@@ -259,7 +259,7 @@ static void add_names(struct ls_ctl_buf *out, const json_t *tables, size_t from,
 static void print_fence(const struct ls_alter_related *related)
 {
     size_t count = json_array_size(related->affected);
-    LS_AUTO_BUF struct ls_ctl_buf text = {0};
+    LS_AUTO_BUF struct ls_ctl_buf text = {};
 
     add_names(&text, related->affected, 0, related->fenced);
     ls_ctl_buf_add(&text, " wait or get a deadlock error (1213). So do writes ");
@@ -318,7 +318,7 @@ static bool run_local(struct alter *a)
 static void print_ahead_plan(const struct alter *a)
 {
     const struct ls_alter_plan *p = &a->plan;
-    LS_AUTO_BUF struct ls_ctl_buf names = {0};
+    LS_AUTO_BUF struct ls_ctl_buf names = {};
 
     ls_ctl_say(LS_CTL_BOLD,
                "%s.%s is built ahead by a plain ALTER TABLE: about %" PRId64 " rows, %s", a->run.db,
@@ -408,7 +408,7 @@ static bool make(void *alter)
     a->local = (struct ls_alter_local){.run = r};
     ls_alter_plan_free(&a->plan);
     json_decref(a->plain.not_compared);
-    a->plain = (struct ls_alter_plain){0};
+    a->plain = (struct ls_alter_plain){};
     return ls_alter_plan_try(r, &a->plan) &&
            (a->plan.algorithm == NULL || ls_alter_instant_check(r, &a->plan)) &&
            (a->plan.algorithm == NULL || run_instant(a)) &&

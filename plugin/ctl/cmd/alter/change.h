@@ -6,8 +6,6 @@
 
 #include "plugin/ctl/cli/text.h"
 
-#include <stdbool.h>
-
 struct ls_alter_change {
     struct ls_ctl_buf text; /* all of it, without comments and with single blanks */
     /* The same without foreign keys, since an empty copy has none; whole, and in two parts. */

@@ -128,11 +128,11 @@ static bool add_part(struct ls_ctl_buf *sql, const struct ls_alter_part *part)
 
 static bool check_unique(struct ls_alter_run *r, const struct ls_alter_key *key)
 {
-    LS_AUTO_BUF struct ls_ctl_buf shown = {0}, group = {0}, known = {0};
+    LS_AUTO_BUF struct ls_ctl_buf shown = {}, group = {}, known = {};
     bool decidable = true;
 
     for (size_t i = 0; i < key->count; i++) {
-        LS_AUTO_BUF struct ls_ctl_buf value = {0};
+        LS_AUTO_BUF struct ls_ctl_buf value = {};
         decidable = add_part(&value, &key->parts[i]) && decidable;
         ls_ctl_buf_add(&shown, ", CONVERT(%s USING utf8mb4)", value.text);
         ls_ctl_buf_add(&group, "%s%s", i > 0 ? ", " : "", value.text);

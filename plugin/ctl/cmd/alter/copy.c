@@ -156,7 +156,7 @@ static void add_uncopied(struct ls_ctl_buf *sql, const struct ls_alter_copy *c,
 /* Takes no locks. A row that has a copy keeps one, and a row that is inserted later gets one. */
 static bool lacks_rows(struct ls_alter_copy *c, const struct walk *w, int64_t *lacks)
 {
-    LS_AUTO_BUF struct ls_ctl_buf sql = {0};
+    LS_AUTO_BUF struct ls_ctl_buf sql = {};
 
     add_uncopied(&sql, c, w);
     return ls_alter_number(c->run, lacks, "read the table", "SELECT 1 AS n%s) LIMIT 1", sql.text);
@@ -165,7 +165,7 @@ static bool lacks_rows(struct ls_alter_copy *c, const struct walk *w, int64_t *l
 static bool insert_chunk(struct ls_alter_copy *c, const struct walk *w)
 {
     struct ls_alter_run *r = c->run;
-    LS_AUTO_BUF struct ls_ctl_buf sql = {0};
+    LS_AUTO_BUF struct ls_ctl_buf sql = {};
 
     ls_ctl_buf_sql(&sql, "SET STATEMENT innodb_lock_wait_timeout = 0 FOR INSERT INTO `%s`.`%s` (",
                    r->db, r->names.shadow);
@@ -248,7 +248,7 @@ static bool back_off(struct ls_alter_copy *c, struct walk *w, struct setback *s)
  * triggers, so after a failure the chunk is only looked at first. */
 static bool copy_chunk(struct ls_alter_copy *c, struct walk *w, bool *looks, int64_t *took_us)
 {
-    struct setback s = {0};
+    struct setback s = {};
 
     while (walk_bound(c, w)) {
         int64_t began_us = ls_clock_us();
@@ -326,7 +326,7 @@ static void add_equality(struct ls_ctl_buf *sql, const struct ls_alter_run *r,
 static bool compare_chunk(struct ls_alter_copy *c, const struct walk *w)
 {
     const struct ls_alter_table *t = &c->plan->changed;
-    LS_AUTO_BUF struct ls_ctl_buf sql = {0};
+    LS_AUTO_BUF struct ls_ctl_buf sql = {};
     int64_t count;
 
     add_uncopied(&sql, c, w);

@@ -25,7 +25,7 @@ static bool names_timestamp(const struct ls_columns *all, const char *name, size
     bool found = false;
 
     for (size_t i = 0; !found && i < all->count; i++) {
-        LS_AUTO_BUF struct ls_ctl_buf quoted = {0};
+        LS_AUTO_BUF struct ls_ctl_buf quoted = {};
         ls_ctl_buf_sql(&quoted, "`%s`", all->at[i].name);
         found =
             all->at[i].is_timestamp && quoted.size == size && memcmp(quoted.text, name, size) == 0;

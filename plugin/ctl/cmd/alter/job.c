@@ -121,7 +121,7 @@ static bool try_to_own(struct ls_alter_job *j, const json_t *row)
 {
     struct ls_alter_run *r = j->run;
     struct ls_ctl_node *n = r->node;
-    LS_AUTO_BUF struct ls_ctl_buf me = {0};
+    LS_AUTO_BUF struct ls_ctl_buf me = {};
     bool ok;
 
     ls_ctl_buf_sql(&me,
@@ -196,7 +196,7 @@ static bool take_record(struct ls_alter_job *j, const json_t *row)
 
 bool ls_alter_job_take_ownership(struct ls_alter_run *r, struct ls_alter_job *j)
 {
-    struct watch w = {0};
+    struct watch w = {};
     bool ok = true;
 
     *j = (struct ls_alter_job){.run = r, .owner = (int64_t)(ls_os_random() >> 2 | 1)};

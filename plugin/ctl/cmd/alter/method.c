@@ -120,7 +120,7 @@ static bool changes_foreign_keys(const struct ls_alter_change *c, const char *de
 
     for (size_t i = 0; !sure && i < json_array_size(c->adds_foreign); i++) {
         const char *name = json_string_value(json_array_get(c->adds_foreign, i));
-        LS_AUTO_BUF struct ls_ctl_buf line = {0};
+        LS_AUTO_BUF struct ls_ctl_buf line = {};
         ls_ctl_buf_sql(&line, "CONSTRAINT `%s` ", name);
         sure = !c->may_drop_foreign || (*name != '\0' && strcasestr(definition, line.text) == NULL);
     }
@@ -130,7 +130,7 @@ static bool changes_foreign_keys(const struct ls_alter_change *c, const char *de
 /* A new foreign key may bring back an index that the empty copy has lost. */
 static bool changes_definition(const struct ls_alter_change *c, const struct ls_alter_plan *p)
 {
-    LS_AUTO_BUF struct ls_ctl_buf keys = {0}, before = {0}, after = {0};
+    LS_AUTO_BUF struct ls_ctl_buf keys = {}, before = {}, after = {};
     bool keys_count = json_array_size(c->parents) == 0;
 
     split_definition(p->empty_definition, keys_count ? &before : &keys, &before);
@@ -167,7 +167,7 @@ static bool indexes_generated(const struct ls_alter_table *t, const char *keys)
     bool found = false;
 
     for (size_t i = 0; !found && i < t->columns.count; i++) {
-        LS_AUTO_BUF struct ls_ctl_buf name = {0};
+        LS_AUTO_BUF struct ls_ctl_buf name = {};
         ls_ctl_buf_sql(&name, "`%s`", t->columns.at[i].name);
         found = t->columns.at[i].generated && strstr(keys, name.text) != NULL;
     }
@@ -179,7 +179,7 @@ static bool indexes_generated(const struct ls_alter_table *t, const char *keys)
  * them in a parent table, and in one without a primary key. */
 static bool check_online(struct ls_alter_run *r, struct ls_alter_plan *p)
 {
-    LS_AUTO_BUF struct ls_ctl_buf old_keys = {0}, new_keys = {0}, old_rest = {0}, new_rest = {0};
+    LS_AUTO_BUF struct ls_ctl_buf old_keys = {}, new_keys = {}, old_rest = {}, new_rest = {};
     LS_AUTO char *child_key = NULL;
     bool ok = ls_alter_foreign_key(r, r->table, true, &child_key);
 

@@ -71,7 +71,7 @@ static uint64_t hash_of(const char *text)
 
 static uint64_t hash_settings(const struct ls_alter_run *r)
 {
-    LS_AUTO_BUF struct ls_ctl_buf settings = {0};
+    LS_AUTO_BUF struct ls_ctl_buf settings = {};
 
     ls_alter_settings_add_all(r, &settings);
     return hash_of(settings.text);
@@ -188,7 +188,7 @@ static bool write_fence(struct ls_alter_local *l, struct ls_ctl_buf *request)
 /* For free(). */
 static char *statement_of(const struct ls_alter_run *r, bool fenced)
 {
-    struct ls_ctl_buf sql = {0};
+    struct ls_ctl_buf sql = {};
 
     ls_ctl_buf_add(&sql, "ALTER TABLE %s %s", r->quoted.text,
                    fenced ? "" : "ALGORITHM=INPLACE, LOCK=NONE, ");
@@ -201,7 +201,7 @@ static bool write_statement(struct ls_alter_run *r, bool fenced, int64_t timesta
                             struct ls_ctl_buf *request)
 {
     LS_AUTO char *statement = statement_of(r, fenced);
-    LS_AUTO_BUF struct ls_ctl_buf text = {0};
+    LS_AUTO_BUF struct ls_ctl_buf text = {};
 
     ls_ctl_buf_add(&text, "SET STATEMENT timestamp=%" PRId64 ", ", timestamp);
     ls_alter_settings_add_for_log(r, &text);
@@ -212,7 +212,7 @@ static bool write_statement(struct ls_alter_run *r, bool fenced, int64_t timesta
 
 bool ls_alter_local_check_statement(struct ls_alter_run *r, bool fenced)
 {
-    LS_AUTO_BUF struct ls_ctl_buf event = {0};
+    LS_AUTO_BUF struct ls_ctl_buf event = {};
 
     return write_statement(r, fenced, INT32_MAX, &event) &&
            check_request(r, event.size + 2 * r->quoted.size);
@@ -220,7 +220,7 @@ bool ls_alter_local_check_statement(struct ls_alter_run *r, bool fenced)
 
 bool ls_alter_local_check_fence(struct ls_alter_local *l, const struct ls_alter_plan *p)
 {
-    LS_AUTO_BUF struct ls_ctl_buf request = {0};
+    LS_AUTO_BUF struct ls_ctl_buf request = {};
 
     return write_fence(l, &request) &&
            write_statement(l->run, p->method == LS_ALTER_BY_FENCE, INT32_MAX, &request) &&
@@ -232,7 +232,7 @@ static bool open_change(struct ls_alter_local *l, const char *note, const char *
     struct ls_alter_worker *w = &l->workers[0];
     int64_t sent_us = 0;
 
-    for (struct patience patience = {0}; lasts(&patience);) {
+    for (struct patience patience = {}; lasts(&patience);) {
         if (ls_clock_us() > sent_us + REPEAT_US) {
             sent_us = ls_clock_us();
             for (size_t i = 1; l->open && i < l->count; i++) { /* or their sessions time out */
@@ -347,7 +347,7 @@ static bool run_workers(struct ls_alter_local *l)
 {
     struct ls_alter_run *r = l->run;
     LS_AUTO char *statement = statement_of(r, l->fenced);
-    LS_AUTO_BUF struct ls_ctl_buf near = {0};
+    LS_AUTO_BUF struct ls_ctl_buf near = {};
 
     (void)write_names(l->related.tables, json_array_size(l->related.tables),
                       takes_long_requests(r) ? NAMES_MOST : SHORT_REQUEST / 2, &near);
@@ -371,7 +371,7 @@ static bool run_workers(struct ls_alter_local *l)
  * settles needs no wait, and no reason for a failure. */
 static bool survey(struct ls_alter_local *l, bool forced)
 {
-    for (struct patience patience = {0};; ls_thread_sleep(10 * POLL_US)) {
+    for (struct patience patience = {};; ls_thread_sleep(10 * POLL_US)) {
         int64_t members = 0, read = 0, alive = 0;
         LS_ALTER_EACH_WORKER(l, w)
         {
@@ -427,7 +427,7 @@ static bool close_change(struct ls_alter_local *l, uint64_t definition, const ch
 {
     int64_t sent_us = 0;
 
-    for (struct patience patience = {0}; lasts(&patience);) {
+    for (struct patience patience = {}; lasts(&patience);) {
         size_t behind = 0, asked = 0;
         LS_ALTER_EACH_WORKER(l, w)
         {
@@ -479,7 +479,7 @@ static void add_loser(const struct ls_alter_local *l, struct ls_alter_worker *w,
 static bool conclude(struct ls_alter_local *l)
 {
     const struct ls_alter_worker *winner = find_winner(l);
-    LS_AUTO_BUF struct ls_ctl_buf request = {0};
+    LS_AUTO_BUF struct ls_ctl_buf request = {};
     bool made = is_done(l, winner), failed = true;
 
     ls_ctl_buf_add(&request, "%s,%" PRId64, made ? "made" : "not_made", l->seqno);
@@ -572,7 +572,7 @@ static bool finish(struct ls_alter_local *l)
 
 bool ls_alter_local_make(struct ls_alter_local *l, const struct ls_alter_plan *p)
 {
-    LS_AUTO_BUF struct ls_ctl_buf request = {0};
+    LS_AUTO_BUF struct ls_ctl_buf request = {};
 
     l->fenced = p->method == LS_ALTER_BY_FENCE;
     l->change = hash_of(l->run->change.text.text);
@@ -621,7 +621,7 @@ static bool renew(struct ls_alter_local *l)
         int64_t at = ls_alter_worker_refresh(w) ? position_of(w) : 0;
         seen = at > seen ? at : seen;
     }
-    for (struct patience patience = {0}; lasts(&patience);) {
+    for (struct patience patience = {}; lasts(&patience);) {
         size_t renewed = 0, behind = 0;
         LS_ALTER_EACH_WORKER(l, w)
         {

@@ -214,7 +214,7 @@ static bool execute_instant(struct ls_alter_run *r, struct ls_alter_plan *p, con
 bool ls_alter_plain_make(struct ls_alter_run *r, struct ls_alter_plan *p,
                          struct ls_alter_plain *out)
 {
-    LS_AUTO_BUF struct ls_ctl_buf sql = {0};
+    LS_AUTO_BUF struct ls_ctl_buf sql = {};
     LS_AUTO char *own_old = ls_alter_comparable_definition(r, r->table);
     LS_AUTO char **old = read_other_versions(r);
     bool ok = own_old != NULL && write_statement(r, p, &sql) &&

@@ -38,7 +38,7 @@ static const char *implicit_value(const struct ls_table_column *c)
 void ls_alter_add_insert(struct ls_ctl_buf *sql, const struct ls_alter_plan *p, const char *between,
                          const char *row)
 {
-    LS_AUTO_BUF struct ls_ctl_buf values = {0};
+    LS_AUTO_BUF struct ls_ctl_buf values = {};
     const char *comma = "";
 
     LS_EACH_COLUMN(c, &p->changed.columns)
@@ -251,7 +251,7 @@ static bool check_dependents(struct ls_alter_run *r)
 
 static bool check_columns(struct ls_alter_run *r, const struct ls_alter_plan *p)
 {
-    LS_AUTO_BUF struct ls_ctl_buf names = {0};
+    LS_AUTO_BUF struct ls_ctl_buf names = {};
     const char *first = NULL;
 
     LS_EACH_COLUMN(c, &p->changed.columns)
@@ -321,5 +321,5 @@ void ls_alter_plan_free(struct ls_alter_plan *p)
     ls_ctl_buf_free(&p->passed_over);
     free(p->empty_definition);
     json_decref(p->ahead.locked);
-    *p = (struct ls_alter_plan){0};
+    *p = (struct ls_alter_plan){};
 }

@@ -157,7 +157,7 @@ bool ls_alter_plan_try(struct ls_alter_run *r, struct ls_alter_plan *plan)
     struct ls_ctl_node *n = r->node;
     char name[LS_ALTER_NAME_SIZE + 8];
 
-    *plan = (struct ls_alter_plan){0};
+    *plan = (struct ls_alter_plan){};
     if (!read_original(r, &plan->original) || !check_converted(r, &plan->original)) {
         return false;
     }

@@ -88,7 +88,7 @@ int64_t ls_alter_trigger_pause_us(const struct ls_alter_run *r)
 static LS_CTL_PRINTF(4, 0) bool repeat(struct ls_alter_run *r, json_t **rows, const char *what,
                                        const char *fmt, va_list args)
 {
-    LS_AUTO_BUF struct ls_ctl_buf sql = {0};
+    LS_AUTO_BUF struct ls_ctl_buf sql = {};
     struct ls_wait wait = ls_wait_begin(REPEAT_FOR_US, REPEAT_PAUSE_US);
 
     ls_ctl_buf_vsql(&sql, fmt, args);

@@ -116,7 +116,7 @@ static bool has_other_zone(struct ls_alter_run *r, struct ls_ctl_node *n, const 
 
 bool ls_alter_settings_find_other_zone(struct ls_alter_run *r, const struct ls_ctl_node **found)
 {
-    LS_AUTO_BUF struct ls_ctl_buf sql = {0};
+    LS_AUTO_BUF struct ls_ctl_buf sql = {};
 
     add_zone_query(r, &sql);
     json_auto_t *rows = ls_alter_rows(r, "read the server's time zone", "%s", sql.text);

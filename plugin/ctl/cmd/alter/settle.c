@@ -58,7 +58,7 @@ struct progress {
 
 static struct progress ask_nodes(struct ls_alter_local *l)
 {
-    struct progress p = {0};
+    struct progress p = {};
 
     LS_ALTER_EACH_WORKER(l, w)
     {

@@ -25,7 +25,7 @@ static bool create_alike(struct ls_alter_copy *c, const char *what)
 
 static bool apply_change(struct ls_alter_run *r, const char *what)
 {
-    LS_AUTO_BUF struct ls_ctl_buf sql = {0};
+    LS_AUTO_BUF struct ls_ctl_buf sql = {};
 
     ls_ctl_buf_add(&sql, "SET STATEMENT ");
     ls_alter_settings_add_for_appliers(r, &sql);
@@ -209,7 +209,7 @@ bool ls_alter_shadow_swap(struct ls_alter_copy *c)
     bool ok = carry_counter(r) && ls_alter_exec(r, "update the index statistics",
                                                 "ANALYZE TABLE `%s`.`%s`", r->db, r->names.shadow);
 
-    struct ids before = {0};
+    struct ids before = {};
 
     for (int i = 1; ok && c->job->phase != LS_ALTER_DONE; i++) {
         before = read_ids(r, r->table);

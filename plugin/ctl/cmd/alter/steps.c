@@ -193,13 +193,13 @@ static void add_helper_type(struct ls_ctl_buf *sql, const struct ls_table_column
 static bool fill_chunks(struct ls_alter_run *r, const struct ls_ctl_layout *layout, int64_t total,
                         const char *set, const char *unfilled)
 {
-    LS_AUTO_BOUND struct ls_ctl_bound after = {0};
+    LS_AUTO_BOUND struct ls_ctl_bound after = {};
     int64_t rows = FILL_ROWS, done = 0;
     bool more = true;
 
     while (more && ls_alter_sleep(r, 0)) {
-        LS_AUTO_BUF struct ls_ctl_buf range = {0};
-        LS_AUTO_BOUND struct ls_ctl_bound end = {0};
+        LS_AUTO_BUF struct ls_ctl_buf range = {};
+        LS_AUTO_BOUND struct ls_ctl_bound end = {};
         bool ok = ls_ctl_chunk_end(r->node, layout, &after, NULL, rows, &end);
         ls_ctl_chunk_where(&range, layout, &after, &end);
         ok = ok &&
@@ -228,7 +228,7 @@ static bool fill_chunks(struct ls_alter_run *r, const struct ls_ctl_layout *layo
 static bool fill(struct ls_alter_run *r, const struct ls_alter_table *t, struct ls_ctl_buf *set,
                  const char *unfilled)
 {
-    LS_AUTO_BY(ls_ctl_layout_free) struct ls_ctl_layout layout = {0};
+    LS_AUTO_BY(ls_ctl_layout_free) struct ls_ctl_layout layout = {};
 
     LS_EACH_COLUMN(c, &t->columns)
     {
@@ -263,8 +263,8 @@ static bool add_key(struct ls_alter_steps *s)
 static bool add_fills(struct ls_alter_steps *s, const struct ls_alter_plan *p)
 {
     struct ls_alter_run *r = s->run;
-    LS_AUTO_BUF struct ls_ctl_buf add = {0}, defaults = {0};
-    LS_AUTO_BUF struct ls_ctl_buf set = {0}, unfilled = {0};
+    LS_AUTO_BUF struct ls_ctl_buf add = {}, defaults = {};
+    LS_AUTO_BUF struct ls_ctl_buf set = {}, unfilled = {};
 
     LS_EACH_COLUMN(c, &p->changed.columns)
     {
@@ -308,8 +308,8 @@ static void add_drops(struct ls_ctl_buf *sql, const struct ls_alter_table *t, co
 static bool make_change(struct ls_alter_steps *s, const struct ls_alter_plan *p)
 {
     const char *change = s->run->change.text.text;
-    LS_AUTO_BUF struct ls_ctl_buf sql = {0};
-    LS_AUTO_TABLE struct ls_alter_table now = {0};
+    LS_AUTO_BUF struct ls_ctl_buf sql = {};
+    LS_AUTO_TABLE struct ls_alter_table now = {};
     bool ok = ls_alter_table_read(s->run, s->run->table, &now);
 
     add_drops(&sql, &now, change, &p->changed);
@@ -346,8 +346,8 @@ static const struct ls_table_column *fill_of(const struct ls_table_column *c)
 static bool finish(struct ls_alter_steps *s)
 {
     struct ls_alter_run *r = s->run;
-    LS_AUTO_BUF struct ls_ctl_buf sql = {0};
-    LS_AUTO_TABLE struct ls_alter_table t = {0};
+    LS_AUTO_BUF struct ls_ctl_buf sql = {};
+    LS_AUTO_TABLE struct ls_alter_table t = {};
     bool ok = ls_alter_table_read(r, r->table, &t);
 
     LS_EACH_COLUMN(c, &t.columns)
@@ -383,9 +383,9 @@ bool ls_alter_steps_find(struct ls_alter_steps *s)
 static bool plan(struct ls_alter_steps *s, struct ls_alter_plan *p)
 {
     struct ls_alter_run *r = s->run;
-    LS_AUTO_BUF struct ls_ctl_buf sql = {0};
+    LS_AUTO_BUF struct ls_ctl_buf sql = {};
     struct ls_alter_change saved;
-    LS_AUTO_TABLE struct ls_alter_table t = {0};
+    LS_AUTO_TABLE struct ls_alter_table t = {};
     bool ok = ls_alter_table_read(r, r->table, &t);
 
     add_drops(&sql, &t, NULL, NULL);
@@ -400,7 +400,7 @@ static bool plan(struct ls_alter_steps *s, struct ls_alter_plan *p)
 bool ls_alter_steps_make(struct ls_alter_steps *s)
 {
     struct ls_alter_run *r = s->run;
-    LS_AUTO_BY(ls_alter_plan_free) struct ls_alter_plan p = {0};
+    LS_AUTO_BY(ls_alter_plan_free) struct ls_alter_plan p = {};
 
     if (!finish(s) || s->changed) {
         return r->end == LS_ALTER_GOING;
@@ -417,8 +417,8 @@ bool ls_alter_steps_make(struct ls_alter_steps *s)
 
 bool ls_alter_steps_cancel(struct ls_alter_steps *s)
 {
-    LS_AUTO_BUF struct ls_ctl_buf sql = {0};
-    LS_AUTO_TABLE struct ls_alter_table t = {0};
+    LS_AUTO_BUF struct ls_ctl_buf sql = {};
+    LS_AUTO_TABLE struct ls_alter_table t = {};
     bool ok = finish(s) && ls_alter_table_read(s->run, s->run->table, &t);
 
     add_drops(&sql, &t, NULL, NULL);

@@ -58,7 +58,7 @@ static int64_t size_of(struct ls_alter_run *r, const char *name, const json_t *f
 
 bool ls_alter_table_read(struct ls_alter_run *r, const char *name, struct ls_alter_table *t)
 {
-    *t = (struct ls_alter_table){0};
+    *t = (struct ls_alter_table){};
     t->facts = ls_alter_rows(
         r, WHAT,
         "SELECT TABLE_TYPE, ENGINE, TABLE_ROWS, DATA_FREE, DATA_LENGTH + INDEX_LENGTH AS "
@@ -96,7 +96,7 @@ void ls_alter_table_free(struct ls_alter_table *t)
     free(t->parts);
     json_decref(t->facts);
     json_decref(t->indexes);
-    *t = (struct ls_alter_table){0};
+    *t = (struct ls_alter_table){};
 }
 
 bool ls_alter_has_column(const struct ls_alter_table *t,

@@ -227,7 +227,7 @@ bool ls_alter_triggers_check(struct ls_alter_run *r)
 /* DDL can fail on one node without an error here, so every node is read. */
 static bool create_everywhere(struct ls_alter_run *r, size_t i, const char *body)
 {
-    struct census c = {0};
+    struct census c = {};
 
     for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
         if (!ls_alter_sleep(r, i > 0 ? ls_alter_trigger_pause_us(r) : 0) ||

@@ -103,7 +103,7 @@ bool ls_alter_worker_describe(struct ls_alter_run *r, const char *statement, int
         .sql_mode = SQL_MODE_BITS,
         .connection = (uint16_t)connection,
         .server = (uint16_t)server,
-        .defaults = has_defaults ? (const uint16_t(*)[2])defaults : NULL,
+        .defaults = has_defaults ? (const uint16_t (*)[2])defaults : NULL,
         .default_count = default_count,
         .explicit_timestamps =
             strcmp(ls_ctl_variable(r->node, "explicit_defaults_for_timestamp"), "ON") == 0};
@@ -129,7 +129,7 @@ static bool keep(struct ls_alter_worker *w, bool ok)
 bool ls_alter_worker_connect(struct ls_alter_worker *w)
 {
     struct ls_ctl_node *n = w->node;
-    LS_AUTO_BUF struct ls_ctl_buf settings = {0};
+    LS_AUTO_BUF struct ls_ctl_buf settings = {};
     int64_t silence_s = 3 * (ls_ctl_common.timeout_us / 1000000);
 
     ls_alter_settings_add_all(w->run, &settings);

@@ -95,7 +95,7 @@ static enum ls_rc relate(struct archiver *a, const struct ls_log_files *timeline
     LS_TRY(ls_timeline_relate(timeline, backup, &there, err));
     if (here == LS_RELATION_CONTAINS && there != LS_RELATION_CONTAINS) {
         a->timeline++;
-        a->end = (struct ls_log_pos){0};
+        a->end = (struct ls_log_pos){};
         return LS_OK;
     }
     if (reverse == LS_RELATION_BEGINS_AFTER) {
@@ -133,18 +133,18 @@ static enum ls_rc begin_timeline(struct archiver *a, const char *damage, struct 
     if (rc == LS_OK && damage != NULL) {
         ls_ctl_warn("Timeline %d begins, since %s", ++a->timeline, damage);
     }
-    a->end = (struct ls_log_pos){0};
+    a->end = (struct ls_log_pos){};
     return rc;
 }
 
 /* Sets a->timeline and a->end. */
 static enum ls_rc choose_timeline(struct archiver *a, struct ls_error *err)
 {
-    LS_AUTO_BY(ls_log_files_free) struct ls_log_files timeline = {0};
+    LS_AUTO_BY(ls_log_files_free) struct ls_log_files timeline = {};
 
     a->timeline = ls_timeline_newest(a->store);
     a->timeline += a->timeline == 0;
-    a->end = (struct ls_log_pos){0};
+    a->end = (struct ls_log_pos){};
     LS_AUTO char *dir = ls_timeline_dir(a->store, a->timeline);
     enum ls_rc rc = ls_log_files_list(dir, a->source.key_file, &timeline, err);
     rc = rc != LS_OK ? rc : check_timeline(a, &timeline, err);
@@ -198,7 +198,7 @@ static enum ls_rc copy_batch(struct archiver *a, struct ls_log_reader *r, struct
 /* LS_E_EXISTS: the archive is another cluster's. */
 static enum ls_rc check_owner(struct archiver *a, struct ls_error *err)
 {
-    LS_AUTO_BY(ls_policy_free) struct ls_policy policy = {0};
+    LS_AUTO_BY(ls_policy_free) struct ls_policy policy = {};
 
     a->admitted_us = ls_clock_us();
     LS_TRY(ls_policy_read(a->store, NULL, &a->backups, &policy, err));
@@ -229,7 +229,7 @@ static enum ls_rc copy_while_growing(struct archiver *a, struct ls_log_reader *r
         if (a->reported.code != LS_OK) {
             ls_ctl_warn("Archiving continues, at seqno %" PRId64, a->end.seqno);
         }
-        a->reported = (struct ls_error){0};
+        a->reported = (struct ls_error){};
         post_as_self(a);
         idle = a->end.index == index ? idle + 1 : 0;
     }
@@ -297,7 +297,7 @@ static enum ls_rc take_turn(struct archiver *a, struct ls_error *err)
 
 static enum ls_ctl_exit archive(struct archiver *a)
 {
-    struct ls_error err = {0};
+    struct ls_error err = {};
     enum ls_rc rc = take_turn(a, &err);
 
     for (; !once; rc = take_turn(a, &err)) {
@@ -320,7 +320,7 @@ static enum ls_ctl_exit archive(struct archiver *a)
 
 static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
 {
-    struct archiver a = {0};
+    struct archiver a = {};
     LS_AUTO char *host = NULL;
     size_t size;
 

@@ -71,7 +71,7 @@ static enum ls_rc survey(struct shipper *s, struct ls_error *err)
 
     if (rc == LS_OK && newest != s->timeline) {
         s->timeline = newest;
-        s->last = (struct ls_piece_id){0};
+        s->last = (struct ls_piece_id){};
         detach(s);
     }
     s->surveyed_us = ls_clock_us();
@@ -81,7 +81,7 @@ static enum ls_rc survey(struct shipper *s, struct ls_error *err)
 /* Lists from the last known piece on, or everything if that is gone. */
 static enum ls_rc look(struct shipper *s, struct ls_error *err)
 {
-    struct ls_piece_id found = {0};
+    struct ls_piece_id found = {};
 
     LS_TRY(s->reader == NULL || ls_clock_us() - s->surveyed_us > SURVEY_US ? survey(s, err)
                                                                            : LS_OK);
@@ -119,7 +119,7 @@ static enum ls_rc begin_timeline(struct shipper *s, const struct ls_backups *bac
     LS_TRY(ls_log_reader_seek(s->reader, ls_backup_first_part(b, &s->files), err));
     LS_TRY(ls_pieces_add_timeline(s->bucket, timeline, err));
     s->timeline = timeline;
-    s->last = (struct ls_piece_id){0};
+    s->last = (struct ls_piece_id){};
     return LS_OK;
 }
 
@@ -153,7 +153,7 @@ enum ls_rc ls_archiver_explain_break(enum ls_relation relation, int64_t end,
 /* The log does not continue the timeline. A new one needs a backup that only this log has. */
 static enum ls_rc mend_break(struct shipper *s, enum ls_relation relation, struct ls_error *err)
 {
-    LS_AUTO_BY(ls_backups_free) struct ls_backups backups = {0};
+    LS_AUTO_BY(ls_backups_free) struct ls_backups backups = {};
     enum ls_relation here = LS_RELATION_DIFFERS;
     bool there = false;
 
@@ -180,7 +180,7 @@ static enum ls_rc mend_break(struct shipper *s, enum ls_relation relation, struc
 /* No piece is written with keys that open no backup. */
 static enum ls_rc check_keys(struct shipper *s, struct ls_error *err)
 {
-    LS_AUTO_BY(ls_backups_free) struct ls_backups backups = {0};
+    LS_AUTO_BY(ls_backups_free) struct ls_backups backups = {};
     enum ls_rc rc = ls_catalog_check_secrecy(s->bucket, s->source->key_file, err);
 
     rc = rc != LS_OK || s->has_seen_backup ? rc : ls_catalog_list(s->bucket, &backups, err);
@@ -196,8 +196,8 @@ static enum ls_rc check_keys(struct shipper *s, struct ls_error *err)
 static enum ls_rc check_owner(struct shipper *s, struct ls_error *err)
 {
     const char *url = ls_bucket_url(s->bucket);
-    LS_AUTO_BY(ls_backups_free) struct ls_backups backups = {0};
-    LS_AUTO_BY(ls_policy_free) struct ls_policy policy = {0};
+    LS_AUTO_BY(ls_backups_free) struct ls_backups backups = {};
+    LS_AUTO_BY(ls_policy_free) struct ls_policy policy = {};
     enum ls_rc rc = ls_policy_read(url, s->bucket, NULL, &policy, err);
 
     if (rc == LS_E_NOTFOUND) {
@@ -459,7 +459,7 @@ enum ls_ctl_exit ls_archiver_report(enum ls_rc rc, const struct ls_error *err, i
 
 static enum ls_ctl_exit ship_once(struct shipper *s, struct ls_archive_poster *poster)
 {
-    struct ls_error err = {0};
+    struct ls_error err = {};
     enum ls_rc rc = LS_OK;
 
     for (bool more = true; rc == LS_OK && more;) {
@@ -485,7 +485,7 @@ static bool is_news(const struct ls_error *err, const struct ls_error *known)
 
 static void ship(struct shipper *s, struct ls_archive_poster *poster)
 {
-    struct ls_error err = {0}, known = {0}, ignored;
+    struct ls_error err = {}, known = {}, ignored;
     int64_t pause_us = 0;
 
     ls_bucket_limit_retries(s->bucket, RETRY_US);
@@ -528,7 +528,7 @@ static struct ls_bucket *await_files(const char *url)
 {
     LS_AUTO_BY(ls_archive_poster_close)
     struct ls_archive_poster poster = ls_archive_poster_open(url);
-    struct ls_error err = {0}, known = {0};
+    struct ls_error err = {}, known = {};
     struct ls_bucket *b = NULL;
 
     while (ls_bucket_open(url, &b, &err) == LS_E_IO) {

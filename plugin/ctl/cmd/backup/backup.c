@@ -130,7 +130,7 @@ static enum ls_rc find_created_tables(struct job *j, struct ls_history *h, struc
 
 static enum ls_rc find_in_log(struct job *j, struct ls_error *err)
 {
-    LS_AUTO_BY(ls_history_close) struct ls_history h = {0};
+    LS_AUTO_BY(ls_history_close) struct ls_history h = {};
 
     LS_TRY(ls_history_open(&h, j->source.dir, j->source.key_file, err));
     LS_TRY(find_created_tables(j, &h, err));
@@ -260,7 +260,7 @@ static const struct ls_backup *choose_base(const struct job *j, const struct ls_
 static enum ls_rc find_last_rows(struct job *j, struct ls_error *err)
 {
     int64_t last = j->before, reported = j->backup.pos.seqno;
-    LS_AUTO_BY(ls_history_close) struct ls_history h = {0};
+    LS_AUTO_BY(ls_history_close) struct ls_history h = {};
     enum ls_rc rc = ls_history_open(&h, j->source.dir, j->source.key_file, err);
 
     if (rc == LS_OK && reported > last) {
@@ -395,7 +395,7 @@ static enum ls_rc take_ownership(struct job *j, struct ls_error *err)
 static enum ls_ctl_exit back_up(struct job *j)
 {
     struct ls_ctl_node *n = j->node;
-    struct ls_error err = {0};
+    struct ls_error err = {};
 
     if (!ls_ctl_connect(n)) {
         return ls_ctl_fail(LS_CTL_FAILED, "%s: %s", n->name, n->error);

@@ -13,7 +13,7 @@ static bool thorough;
 static bool add_row(struct ls_ctl_table *table, const json_t *backup)
 {
     const json_t *reaches = json_object_get(backup, "reaches"), *reach;
-    LS_AUTO_BUF struct ls_ctl_buf to = {0};
+    LS_AUTO_BUF struct ls_ctl_buf to = {};
     bool sound = false, suspect = ls_ctl_json_true(backup, "suspect");
     bool lacks = ls_ctl_json_true(backup, "objects_missing");
     int64_t bytes = ls_ctl_json_number(backup, "bytes", 0);
@@ -49,7 +49,7 @@ static bool add_row(struct ls_ctl_table *table, const json_t *backup)
 static enum ls_ctl_exit list(struct ls_inventory *v)
 {
     json_auto_t *all = json_array();
-    struct ls_error err = {0};
+    struct ls_error err = {};
     json_auto_t *described = json_object();
     bool sound = false;
 
@@ -68,7 +68,7 @@ static enum ls_ctl_exit list(struct ls_inventory *v)
         ls_ctl_say(LS_CTL_PLAIN, "Only --thorough checks the objects of the backups before %s.",
                    v->backups.items[v->stock.first_surveyed].name);
     }
-    LS_AUTO_BY(ls_policy_free) struct ls_policy policy = {0};
+    LS_AUTO_BY(ls_policy_free) struct ls_policy policy = {};
     (void)ls_policy_read(v->store, v->bucket, &v->backups, &policy, &err);
     int64_t keep_s = ls_policy_retention(&policy);
     if (keep_s >= 0) {

@@ -190,7 +190,7 @@ static enum ls_rc execute(const struct ls_inventory *v, struct ls_error *err)
 /* Stores in the policy where the archive now begins, or the removed backups would count as lost. */
 static bool record_oldest_backup(const struct ls_inventory *v)
 {
-    LS_AUTO_BY(ls_policy_free) struct ls_policy p = {0};
+    LS_AUTO_BY(ls_policy_free) struct ls_policy p = {};
     struct ls_error ignored;
     bool noted = true;
 
@@ -205,7 +205,7 @@ static bool record_oldest_backup(const struct ls_inventory *v)
 static enum ls_ctl_exit prune(struct ls_inventory *v)
 {
     enum ls_ctl_exit code = LS_CTL_OK;
-    struct ls_error err = {0};
+    struct ls_error err = {};
     json_auto_t *names = json_array();
     int lock = -1;
     enum ls_rc rc = v->bucket == NULL ? ls_store_lock(v->store, "backups", &lock, &err) : LS_OK;
@@ -263,7 +263,7 @@ static enum ls_ctl_exit prune_by_policy(struct ls_archive *a, int64_t keep_s, js
 {
     LS_AUTO_BY(ls_source_free) struct ls_source source = ls_source_find(NULL);
     struct ls_policy *p = &a->policy;
-    struct ls_error err = {0};
+    struct ls_error err = {};
     bool follows_policy = opt.keep < 0 && keep_s < 0;
 
     if (ls_ancestry_admit(&source, p, a->store, &err) != LS_OK) {
@@ -297,8 +297,8 @@ static enum ls_ctl_exit run_prune(const struct ls_ctl_list *arguments)
 {
     LS_AUTO char *store = NULL;
     enum ls_ctl_exit code = ls_store_choose(arguments, &store);
-    LS_AUTO_BY(ls_archive_close) struct ls_archive a = {0};
-    struct ls_error err = {0};
+    LS_AUTO_BY(ls_archive_close) struct ls_archive a = {};
+    struct ls_error err = {};
     json_t *result = NULL;
     int64_t keep_s = -1;
 

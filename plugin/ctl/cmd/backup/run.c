@@ -380,7 +380,7 @@ static enum ls_ctl_exit prune(struct routine *r)
 static enum ls_ctl_exit work(struct routine *r)
 {
     enum ls_ctl_exit code = LS_CTL_OK;
-    struct ls_error err = {0};
+    struct ls_error err = {};
     json_t *result = NULL;
     bool taken = false;
 
@@ -397,7 +397,7 @@ static enum ls_ctl_exit work(struct routine *r)
     }
     if (code == LS_CTL_OK && is_our_test(r)) {
         ls_rebuild_choice.scratch = ls_plan.scratch;
-        code = ls_trial_run(&(struct ls_ctl_list){0}, &result);
+        code = ls_trial_run(&(struct ls_ctl_list){}, &result);
         json_object_set_new(r->result, "test", result);
         if (code == LS_CTL_OK && survey(r, &err) != LS_OK) {
             return fail(r, &err);
@@ -414,7 +414,7 @@ static enum ls_ctl_exit work(struct routine *r)
 
 static enum ls_ctl_exit attend(struct routine *r)
 {
-    struct ls_error err = {0};
+    struct ls_error err = {};
 
     if (!ls_ctl_connect(r->node)) {
         return ls_ctl_fail(LS_CTL_FAILED, "%s: %s", r->node->name, r->node->error);
@@ -448,8 +448,8 @@ static enum ls_ctl_exit attend(struct routine *r)
 
 static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
 {
-    struct routine r = {0};
-    struct ls_error err = {0};
+    struct routine r = {};
+    struct ls_error err = {};
 
     if (ls_store_choose(arguments, &r.store) != LS_CTL_OK || ls_plan_read(&err) != LS_OK) {
         free(r.store);

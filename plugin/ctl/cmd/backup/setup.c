@@ -399,7 +399,7 @@ static void add_options(struct ls_ctl_buf *file, const struct ls_ctl_option *o)
 
 static enum ls_rc write_options(const struct setup *s, struct ls_error *err)
 {
-    LS_AUTO_BUF struct ls_ctl_buf file = {0};
+    LS_AUTO_BUF struct ls_ctl_buf file = {};
 
     ls_ctl_buf_add(&file, HEADING "[lockstepctl]\n");
     add_text(&file, "archive-dir", s->store);
@@ -450,7 +450,7 @@ static enum ls_ctl_exit take_first(struct setup *s, json_t **result)
 static enum ls_ctl_exit turn_on(struct setup *s)
 {
     enum ls_ctl_exit code = LS_CTL_OK;
-    struct ls_error err = {0};
+    struct ls_error err = {};
     json_t *backup = NULL;
 
     if (read_options(s, &err) != LS_OK) {
@@ -499,7 +499,7 @@ static bool withdraw_jobs(struct ls_ctl_node *n)
 static enum ls_ctl_exit turn_off(const struct setup *s)
 {
     enum ls_ctl_exit code = LS_CTL_OK;
-    struct ls_error err = {0};
+    struct ls_error err = {};
 
     if (check_own_file(s, &err) != LS_OK) {
         return ls_ctl_fail(LS_CTL_REFUSED, "%s", err.text);

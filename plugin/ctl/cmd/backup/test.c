@@ -54,7 +54,7 @@ static json_t *list_objects(struct ls_ctl_node *n)
 static json_t *without_directories(json_t *definition)
 {
     const char *text = json_string_value(definition);
-    LS_AUTO_BUF struct ls_ctl_buf rest = {0};
+    LS_AUTO_BUF struct ls_ctl_buf rest = {};
 
     if (text == NULL || strstr(text, " DIRECTORY") == NULL) {
         return definition;
@@ -84,7 +84,7 @@ static json_t *read_definitions(struct ls_ctl_node *n)
         json_t *row = json_array_get(objects, i);
         struct ls_verify_object o = {ls_ctl_json_get(row, "kind"), ls_ctl_json_get(row, "db"),
                                      ls_ctl_json_get(row, "name")};
-        LS_AUTO_BUF struct ls_ctl_buf key = {0};
+        LS_AUTO_BUF struct ls_ctl_buf key = {};
 
         ls_ctl_buf_sql(&key, "%s `%s`", o.kind, o.db);
         if (o.name[0] != '\0') {
@@ -108,8 +108,8 @@ static bool add_checksums(struct ls_ctl_node *n, json_t *census, const char *who
 
     json_object_foreach(census, key, o)
     {
-        struct ls_ctl_layout layout = {0};
-        struct ls_ctl_sum sum = {0};
+        struct ls_ctl_layout layout = {};
+        struct ls_ctl_sum sum = {};
 
         ls_ctl_progress(done++, (int64_t)json_object_size(census), "objects", "Reading %s", whose);
         if (read && ls_ctl_json_number(o, "has_rows", 0) != 0) {
@@ -311,8 +311,8 @@ static enum ls_ctl_exit compare(const struct trial *t, json_t **out, struct ls_e
 
 enum ls_ctl_exit ls_trial_run(const struct ls_ctl_list *arguments, json_t **result)
 {
-    struct ls_error err = {0};
-    struct trial t = {0};
+    struct ls_error err = {};
+    struct trial t = {};
     enum ls_ctl_exit code;
 
     *result = NULL;

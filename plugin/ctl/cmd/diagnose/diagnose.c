@@ -138,7 +138,7 @@ static bool has_finding(const json_t *diagnosis)
 
 static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
 {
-    LS_AUTO_BY(ls_ctl_cluster_close) struct ls_ctl_cluster c = {0};
+    LS_AUTO_BY(ls_ctl_cluster_close) struct ls_ctl_cluster c = {};
     struct ls_error err;
     bool has_status = false;
 

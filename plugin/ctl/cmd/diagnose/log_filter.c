@@ -94,7 +94,7 @@ static struct format format_of(const char *text, bool is_own)
         }
         text += 1 + strspn(text + 1, "-+#0123456789.*`hlzjt");
         if (*text == '\0' || ++fills > FILLS_MAX) {
-            return (struct format){0};
+            return (struct format){};
         }
         if (len == 0 || pattern[len - 1] != TEXT) { /* where a text ends is not known */
             pattern[len++] = kind_of(*text);
@@ -104,7 +104,7 @@ static struct format format_of(const char *text, bool is_own)
         (pattern[0] != TEXT || (is_own && words >= LOOSE_WORDS_MIN))) {
         return (struct format){ls_strdup(pattern), words, is_own};
     }
-    return (struct format){0};
+    return (struct format){};
 }
 
 static void add_format(struct ls_log_filter *f, const char *text, bool is_own)

@@ -161,7 +161,7 @@ static enum ls_rc read_log(const struct ls_ctl_node *n, struct ls_ctl_buf *text,
 enum ls_rc ls_report_logs_of_server(const struct ls_log_filter *f, const struct ls_ctl_node *n,
                                     struct ls_ctl_buf *out, struct ls_error *err)
 {
-    LS_AUTO_BUF struct ls_ctl_buf text = {0};
+    LS_AUTO_BUF struct ls_ctl_buf text = {};
 
     LS_TRY(read_log(n, &text, err));
     for (size_t i = 0; i < text.size; i++) {

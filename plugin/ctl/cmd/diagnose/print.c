@@ -39,14 +39,14 @@ static void print_state(const json_t *b)
     } else {
         ls_ctl_say(LS_CTL_PLAIN, "  Doing:   %s",
                    ls_ctl_json_is(b, "state", "committing") ? "its commit; see the steps below"
-                   : ls_ctl_json_is(b, "state", "killed")   ? "its rollback, after a KILL"
+                   : ls_ctl_json_is(b, "state", "killed") ? "its rollback, after a KILL"
                                                           : "work of replication or of the server");
     }
 }
 
 static void print_locks(const json_t *locks)
 {
-    LS_AUTO_BUF struct ls_ctl_buf text = {0};
+    LS_AUTO_BUF struct ls_ctl_buf text = {};
 
     LS_EACH_JSON (lock, locks) {
         const char *table = ls_ctl_json_get(lock, "table");

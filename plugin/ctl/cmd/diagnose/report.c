@@ -175,7 +175,7 @@ static char *folder_of(const struct ls_ctl_node *n, size_t index)
 static void add_logs(struct ls_ctl_buf *tar, const char *folder, const struct ls_log_filter *filter,
                      const struct ls_ctl_node *n, const json_t *answer)
 {
-    LS_AUTO_BUF struct ls_ctl_buf own = {0}, server = {0};
+    LS_AUTO_BUF struct ls_ctl_buf own = {}, server = {};
     struct ls_error err;
 
     ls_report_logs_of_provider(filter, answer, &own);
@@ -214,7 +214,7 @@ enum ls_rc ls_report_write(const char *path, struct ls_ctl_cluster *c, const jso
 {
     LS_AUTO_BY(ls_log_filter_free) struct ls_log_filter *filter = ls_report_logs_filter(c);
     json_auto_t *summary = summary_of(diagnosis), *all = json_array(), *is_typed = read_typed(c);
-    LS_AUTO_BUF struct ls_ctl_buf tar = {0};
+    LS_AUTO_BUF struct ls_ctl_buf tar = {};
 
     LS_EACH_NODE (n, c) {
         json_array_append_new(all, n->mysql == NULL && n->status != NULL

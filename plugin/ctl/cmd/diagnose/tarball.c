@@ -17,7 +17,7 @@ struct header {
     char name[100], mode[8], user[8], group[8], size[12], time[12], sum[8], type, link[100];
     char magic[6], version[2], rest[247];
 };
-_Static_assert(sizeof(struct header) == BLOCK, "a header is one block");
+static_assert(sizeof(struct header) == BLOCK, "a header is one block");
 
 static const char zeros[2 * BLOCK];
 

@@ -214,7 +214,7 @@ static const char *stored_value(const struct comparison *c, const char *name)
 static char *set_command(const struct comparison *c, const char *name)
 {
     const char *stored_name = ls_shared_stored_name(name), *value = stored_value(c, stored_name);
-    struct ls_ctl_buf command = {0};
+    struct ls_ctl_buf command = {};
     struct ls_error err;
 
     if (value != NULL && ls_shared_check(stored_name, value, &err) == LS_OK) {
@@ -309,7 +309,7 @@ static void report_waiting(struct ls_doctor *d, const struct ls_ctl_node *n)
 
 static void compare(struct comparison *c, const struct shared *s, bool shows_values)
 {
-    LS_AUTO_BUF struct ls_ctl_buf text = {0};
+    LS_AUTO_BUF struct ls_ctl_buf text = {};
 
     LS_EACH_NODE (n, c->d->cluster) {
         c->values[n_index] = shared_value(n, s);

@@ -32,7 +32,7 @@ static const struct ls_doctor_check *const groups[] = {
 
 static enum ls_ctl_exit check_name(const char *name)
 {
-    LS_AUTO_BUF struct ls_ctl_buf all = {0};
+    LS_AUTO_BUF struct ls_ctl_buf all = {};
 
     for (const struct ls_doctor_check *const *g = groups; *g != NULL; g++) {
         for (const struct ls_doctor_check *c = *g; c->name != NULL; c++) {
@@ -87,7 +87,7 @@ static json_t *add_node(struct ls_ctl_table *t, const struct ls_doctor *d,
     bool known = ls_doctor_examines(n);
     const char *provider = !known ? NULL : n->provider == LS_CTL_GALERA ? "Galera" : "Lockstep";
     const char *version = ls_ctl_variable(n, "version");
-    struct ls_ctl_node_tls tls = known ? ls_ctl_node_tls(n) : (struct ls_ctl_node_tls){0};
+    struct ls_ctl_node_tls tls = known ? ls_ctl_node_tls(n) : (struct ls_ctl_node_tls){};
     double window_s =
         known ? ls_doctor_number(n->status, "lockstep_log_seconds", ls_doctor_ist_window_s(n)) : -1;
     LS_AUTO char *label = ls_doctor_label(d, n);
@@ -121,7 +121,7 @@ static enum ls_ctl_exit print(const struct ls_doctor *d)
         "NODE|PROVIDER|SERVER|>ROUND TRIP|>LOG SYNC|>COMMIT|>CAUSAL READ|>LOG HOLDS|>CERTIFICATE");
     json_t *nodes = json_array();
     json_t *sorted = json_array();
-    int counts[LS_DOCTOR_NOTE + 1] = {0};
+    int counts[LS_DOCTOR_NOTE + 1] = {};
 
     LS_EACH_NODE (n, d->cluster) {
         json_array_append_new(nodes, add_node(t, d, n));
@@ -149,7 +149,7 @@ static enum ls_ctl_exit print(const struct ls_doctor *d)
 
 static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
 {
-    LS_AUTO_BY(ls_ctl_cluster_close) struct ls_ctl_cluster c = {0};
+    LS_AUTO_BY(ls_ctl_cluster_close) struct ls_ctl_cluster c = {};
 
     for (size_t i = 0; i < ignored.count; i++) {
         if (check_name(ignored.items[i]) != LS_CTL_OK) {

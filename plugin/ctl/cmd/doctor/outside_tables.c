@@ -80,7 +80,7 @@ static void find_tables(struct ls_ctl_node *n, struct names *aria, struct names 
 void ls_doctor_check_outside_tables(struct ls_doctor *d)
 {
     struct ls_ctl_node *donor = ls_doctor_first_synced(d);
-    struct names aria = {0}, misplaced = {0}, others = {0};
+    struct names aria = {}, misplaced = {}, others = {};
 
     if (donor == NULL) {
         return;

@@ -91,7 +91,7 @@ static void collect(const struct ls_ctl_setting *s, void *ctx)
 static bool read_script_tls(const struct ls_ctl_node *n, enum ls_script_method method,
                             enum ls_script_tls *out)
 {
-    struct groups g = {0};
+    struct groups g = {};
     bool known = n->address[0] == '/' && ls_ctl_option_files_read(collect, &g, NULL) == LS_OK &&
                  g.has_provider;
 

@@ -34,7 +34,7 @@ static bool is_at_risk_without(const struct ls_ctl_node *n, const char *check)
 static void check_unknown_build(struct ls_doctor *d, const struct ls_ctl_node *n)
 {
     LS_AUTO char *path = ls_tested_server_path(n);
-    LS_AUTO_BUF struct ls_ctl_buf failed = {0};
+    LS_AUTO_BUF struct ls_ctl_buf failed = {};
     json_t *results = ls_tested_server_read(path), *result;
     bool is_tested = json_object_size(results) > 0, is_at_risk = false;
     const char *name;
@@ -88,7 +88,7 @@ static void check_mode(struct ls_doctor *d, const struct ls_ctl_node *n)
 {
     const struct ls_facts f = ls_ctl_facts(n);
     LS_AUTO_MEMBERS members = ls_ctl_members_of(n);
-    struct ls_problems p = {0};
+    struct ls_problems p = {};
 
     LS_EACH_MEMBER (m, &members) {
         if (m->self) {

@@ -15,7 +15,9 @@
 #define PROXY_HEADER " send-proxy-v2"
 #define SELF "abns@lockstep-"
 
-extern const char ls_haproxy_example[];
+static const char example_file[] = {
+#embed "../../../../scripts/examples/haproxy-writer-follows.cfg" suffix(, 0)
+};
 
 /* As the example has them. */
 static const char debian[] = "    # as in Debian's own file. These need a start as root\n"
@@ -119,12 +121,12 @@ static void add_line(struct ls_ctl_buf *out, const char *line, struct ls_haproxy
 char *ls_haproxy_config(struct ls_haproxy_server *servers, size_t count,
                         struct ls_haproxy_ports ports, const char *confinement)
 {
-    const char *own = strstr(ls_haproxy_example, debian);
+    const char *own = strstr(example_file, debian);
 
     LS_ASSERT(own != NULL);
-    LS_AUTO char *example = ls_ctl_format("%.*s%s%s", (int)(own - ls_haproxy_example),
-                                          ls_haproxy_example, confinement, own + strlen(debian));
-    struct ls_ctl_buf out = {0};
+    LS_AUTO char *example = ls_ctl_format("%.*s%s%s", (int)(own - example_file), example_file,
+                                          confinement, own + strlen(debian));
+    struct ls_ctl_buf out = {};
     bool in_list = false;
 
     order(servers, count);
@@ -163,9 +165,9 @@ static void add_commands(struct ls_ctl_buf *out, const char *backend, const char
 /* An added server inherits no default-server, so it gets those of the file's sections. */
 char *ls_haproxy_commands(struct ls_haproxy_server *servers, size_t count, bool second_part)
 {
-    LS_AUTO char *example = ls_ctl_format("%s", ls_haproxy_example);
+    LS_AUTO char *example = ls_ctl_format("%s", example_file);
     const char *backend = NULL, *shared = "", *own = "";
-    struct ls_ctl_buf out = {0};
+    struct ls_ctl_buf out = {};
 
     order(servers, count);
     for (char *rest = example, *line; (line = strsep(&rest, "\n")) != NULL;) {

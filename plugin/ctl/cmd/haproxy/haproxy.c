@@ -136,7 +136,7 @@ static enum ls_ctl_exit check_networks(const struct ls_ctl_node *n)
 /* A node that has joined since the others got the setting lacks it. */
 static enum ls_ctl_exit check_all_networks(void)
 {
-    LS_AUTO_BY(ls_ctl_cluster_close) struct ls_ctl_cluster c = {0};
+    LS_AUTO_BY(ls_ctl_cluster_close) struct ls_ctl_cluster c = {};
 
     (void)ls_ctl_cluster_open(&c); /* the nodes have the errors */
     LS_EACH_NODE (n, &c) {
@@ -212,7 +212,7 @@ static enum ls_ctl_exit say_commands(struct servers *all)
 
 static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
 {
-    LS_AUTO_BY(free_servers) struct servers all = {0};
+    LS_AUTO_BY(free_servers) struct servers all = {};
 
     if (!is_port(write_port) || !is_port(read_port) || !is_port(stats_port) ||
         (health_port != UNSET && !is_port(health_port))) {

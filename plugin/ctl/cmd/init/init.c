@@ -169,7 +169,7 @@ static bool plan_bootstrap(const struct ls_setup_member *m, enum ls_ctl_exit *co
 
 static enum ls_ctl_exit begin(struct ls_ctl_node *n, struct ls_setup_member *m)
 {
-    LS_AUTO_BY(ls_setup_ca_free) struct ls_setup_ca ca = {0};
+    LS_AUTO_BY(ls_setup_ca_free) struct ls_setup_ca ca = {};
     struct ls_error err;
     enum ls_ctl_exit code = ls_setup_choose(m);
 
@@ -283,7 +283,7 @@ static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
         if (!ls_former_retire("init", &code)) {
             return code;
         }
-        s = (struct ls_setup_settings){0};
+        s = (struct ls_setup_settings){};
     }
     if (!s.exists) {
         ls_text_copy(s.member.cluster, sizeof(s.member.cluster), cluster);

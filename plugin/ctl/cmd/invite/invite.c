@@ -87,7 +87,7 @@ static enum ls_rc try_out(const struct ls_invitation *in, struct ls_setup_member
     local.inviter = (struct ls_address){.host = "127.0.0.1", .port = in->inviter.port};
     answer->result = LS_ENROL_UNKNOWN;
     enum ls_rc rc =
-        ls_setup_enrol(&local, LS_ENROL_ASK, &(struct ls_setup_ca){0}, m, answer, &cause);
+        ls_setup_enrol(&local, LS_ENROL_ASK, &(struct ls_setup_ca){}, m, answer, &cause);
     if (answer->result == LS_ENROL_REFUSED) {
         ls_error_set(err, rc, "%s cannot invite: %.400s", m->name, answer->reason);
     } else if (rc != LS_OK && ls_clock_wall_ms() / 1000 >= in->expires_s) {
@@ -140,7 +140,7 @@ static enum ls_ctl_exit invite(struct ls_setup_member *m)
     struct ls_invitation in = {.arbitrator = arbitrator,
                                .expires_s = (ls_clock_wall_ms() + valid_us / 1000 + 999) / 1000,
                                .inviter = m->address};
-    LS_AUTO_BY(ls_setup_ca_free) struct ls_setup_ca ca = {0};
+    LS_AUTO_BY(ls_setup_ca_free) struct ls_setup_ca ca = {};
     struct ls_error err;
     enum ls_rc rc = ls_setup_ca_open(LS_SETUP_NODE_TLS_DIR, &ca, &err);
 

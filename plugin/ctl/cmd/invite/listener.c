@@ -52,7 +52,7 @@ static enum ls_rc check_members(const struct ls_ctl_node *n, const struct ls_enr
 
     LS_EACH_MEMBER (member, &members) {
         const char *name = member->name;
-        struct ls_address at = {0};
+        struct ls_address at = {};
 
         (void)ls_address_parse_setting(member->group_address, LS_SETUP_PORT, &at, NULL);
         bool same_name = strcmp(name, r->name) == 0;
@@ -70,7 +70,7 @@ static enum ls_rc check_members(const struct ls_ctl_node *n, const struct ls_enr
 
 static void describe_keys(const struct ls_ctl_node *n, struct ls_enrol_answer *a)
 {
-    LS_AUTO_BUF struct ls_ctl_buf lines = {0};
+    LS_AUTO_BUF struct ls_ctl_buf lines = {};
     struct ls_tls_trust trust;
 
     ls_tls_trust_read(n, &trust);
@@ -83,7 +83,7 @@ static enum ls_rc describe(const struct ls_enrol_request *r, struct ls_enrol_ans
                            struct ls_error *err)
 {
     LS_AUTO_NODE struct ls_ctl_node *n = ls_ctl_first_node();
-    LS_AUTO_BUF struct ls_ctl_buf peers = {0};
+    LS_AUTO_BUF struct ls_ctl_buf peers = {};
     struct ls_setup_settings s;
     enum ls_rc rc = ls_setup_settings_read(&s, err);
 
@@ -233,7 +233,7 @@ static void hand_over(int connection)
 /* The machine has left this cluster, and another listener needs the port. */
 static bool ca_is_replaced(void)
 {
-    LS_AUTO_BY(ls_setup_ca_free) struct ls_setup_ca now = {0};
+    LS_AUTO_BY(ls_setup_ca_free) struct ls_setup_ca now = {};
     struct ls_error err;
 
     return ls_setup_ca_read(&now, &err) == LS_OK &&

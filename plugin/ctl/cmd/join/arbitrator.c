@@ -79,7 +79,7 @@ static enum ls_rc await_member(const struct ls_invitation *in, const struct ls_s
 static enum ls_ctl_exit finish(const struct ls_invitation *in, const struct ls_setup_ca *ca,
                                struct ls_setup_member *m)
 {
-    struct ls_setup_start s = {0};
+    struct ls_setup_start s = {};
     struct ls_error err;
     bool confirmed = false, runs = listens(m);
     enum ls_rc rc = runs ? LS_OK : ls_local_arbitrator_start(&s, &err);
@@ -128,7 +128,7 @@ static void show_plan(const struct ls_setup_member *m, const char *peers, bool e
 static enum ls_ctl_exit begin(const struct ls_invitation *in, struct ls_setup_ca *ca)
 {
     LS_AUTO struct ls_enrol_answer *answer = ls_alloc(sizeof(*answer));
-    struct ls_setup_member m = {0};
+    struct ls_setup_member m = {};
     struct ls_error err;
     enum ls_ctl_exit code = ls_setup_need_voter("An arbitrator");
 
@@ -200,7 +200,7 @@ static enum ls_rc learn_keys(const struct ls_invitation *in, const struct ls_set
 
 enum ls_ctl_exit ls_setup_join_arbitrator(const struct ls_invitation *in, struct ls_setup_ca *ca)
 {
-    struct ls_setup_member m = {0};
+    struct ls_setup_member m = {};
 
     if (!ls_setup_is_arbitrator()) {
         return begin(in, ca);

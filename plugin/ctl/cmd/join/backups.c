@@ -83,7 +83,7 @@ static bool run_setup(const json_t *arguments)
 
 static void report_lack(struct ls_ctl_node *n, const json_t *arguments, bool was_tried)
 {
-    LS_AUTO_BUF struct ls_ctl_buf command = {0};
+    LS_AUTO_BUF struct ls_ctl_buf command = {};
 
     (void)ls_ctl_job_set_listed(n, LS_JOB_BACKUP, LS_JOB_LACKING, n->name, true);
     ls_ctl_buf_add(&command, "lockstepctl backup setup");

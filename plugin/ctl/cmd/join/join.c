@@ -43,7 +43,7 @@ struct databases {
 /* mariadb-install-db may have made an empty `test`. */
 static bool is_empty_test(const char *datadir, const char *name)
 {
-    LS_AUTO_BY(ls_file_list_free) struct ls_file_list list = {0};
+    LS_AUTO_BY(ls_file_list_free) struct ls_file_list list = {};
     LS_AUTO char *dir = ls_ctl_format("%s/%s", datadir, name);
 
     return strcmp(name, "test") == 0 && ls_file_list_dir(dir, "", ".frm", &list, NULL) == LS_OK &&
@@ -116,7 +116,7 @@ static bool confirm_loss(const struct ls_setup_member *m, enum ls_ctl_exit *code
 
 static enum ls_rc list_members(const struct ls_ctl_node *n, bool *changed, struct ls_error *err)
 {
-    LS_AUTO_BUF struct ls_ctl_buf peers = {0};
+    LS_AUTO_BUF struct ls_ctl_buf peers = {};
 
     ls_setup_peers_add_members(&peers, n);
     return ls_setup_settings_add_peers(ls_ctl_buf_text(&peers), changed, err);
@@ -176,7 +176,7 @@ static enum ls_rc redeem(const struct ls_invitation *in, struct ls_setup_ca *ca,
 
 static char *settings_for(const struct ls_setup_member *m, const char *peers)
 {
-    LS_AUTO_BUF struct ls_ctl_buf all = {0};
+    LS_AUTO_BUF struct ls_ctl_buf all = {};
 
     ls_ctl_buf_add(&all, "%s", peers);
     ls_setup_peers_add(&all, ls_setup_address(&m->address).text);
@@ -199,7 +199,7 @@ static enum ls_ctl_exit check(struct ls_ctl_node *n, const struct ls_invitation 
 static enum ls_ctl_exit begin(struct ls_ctl_node *n, const struct ls_invitation *in,
                               struct ls_setup_ca *ca, struct ls_enrol_answer *answer)
 {
-    struct ls_setup_member m = {0};
+    struct ls_setup_member m = {};
     struct ls_error err;
     enum ls_ctl_exit code = check(n, in, ca, &m, answer);
 
@@ -400,7 +400,7 @@ static enum ls_ctl_exit join(const struct ls_invitation *in, struct ls_setup_ca 
 static enum ls_rc read_invitation(const struct ls_ctl_list *arguments, struct ls_invitation *out,
                                   struct ls_error *err)
 {
-    LS_AUTO_BUF struct ls_ctl_buf text = {0};
+    LS_AUTO_BUF struct ls_ctl_buf text = {};
     enum ls_rc rc = LS_OK;
 
     if (arguments->count == 1 && strcmp(arguments->items[0], "-") == 0) {
@@ -418,7 +418,7 @@ static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
 {
     struct ls_invitation in;
     struct ls_setup_settings s;
-    LS_AUTO_BY(ls_setup_ca_free) struct ls_setup_ca ca = {0};
+    LS_AUTO_BY(ls_setup_ca_free) struct ls_setup_ca ca = {};
     struct ls_error err;
 
     if (ls_setup_options.transparent) {

@@ -71,7 +71,7 @@ static void note_temporary_table(struct exporter *x, const struct ls_change *c)
  * BINLOG statement refuses the partial row. Returns false for any other change. */
 static bool put_reservation(struct exporter *x, const struct ls_change *c)
 {
-    LS_AUTO_BUF struct ls_ctl_buf text = {0};
+    LS_AUTO_BUF struct ls_ctl_buf text = {};
     uint8_t event[LS_EVENT_MADE_MAX + 3 * NAME_SIZE];
     struct ls_sequence_row row;
     char name[NAME_SIZE];
@@ -175,7 +175,7 @@ static enum ls_ctl_exit write_file(struct exporter *x, struct ls_range *range)
 {
     enum ls_ctl_exit code = LS_CTL_OK;
     uint8_t format[LS_EVENT_MADE_MAX];
-    struct ls_error err = {0};
+    struct ls_error err = {};
     enum ls_rc rc = LS_OK;
 
     ls_ctl_buf_bytes(&x->waiting, LS_BINLOG_MAGIC, strlen(LS_BINLOG_MAGIC));
@@ -193,7 +193,7 @@ static enum ls_ctl_exit write_file(struct exporter *x, struct ls_range *range)
 static enum ls_ctl_exit export_to(struct ls_range *range, const char *path)
 {
     struct exporter x = {.path = path};
-    struct ls_error err = {0};
+    struct ls_error err = {};
 
     if (ls_folder_create_file(path, &x.fd, &err) != LS_OK) {
         return ls_ctl_fail(err.code == LS_E_EXISTS ? LS_CTL_REFUSED : LS_CTL_FAILED,
@@ -219,7 +219,7 @@ static enum ls_ctl_exit export_to(struct ls_range *range, const char *path)
 static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
 {
     struct ls_ctl_node *n = ls_ctl_node_new(NULL);
-    LS_AUTO_BY(ls_range_close) struct ls_range range = {0};
+    LS_AUTO_BY(ls_range_close) struct ls_range range = {};
 
     if (ls_source_choice.from == NULL || ls_source_is_excerpt()) {
         ls_ctl_connect(n); /* only to ask where the log and its keys are */

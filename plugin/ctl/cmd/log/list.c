@@ -73,7 +73,7 @@ static enum ls_rc print_transaction(struct lister *l, struct ls_error *err)
 static enum ls_ctl_exit list(int64_t *listed)
 {
     struct lister l = {.node = ls_ctl_node_new(NULL)};
-    struct ls_error err = {0};
+    struct ls_error err = {};
 
     for (size_t i = 0; i < opt.tables.count; i++) {
         const char *hint = ls_tables_hint(opt.tables.items[i]);
@@ -140,9 +140,7 @@ static enum ls_ctl_exit run_show(const struct ls_ctl_list *arguments)
 }
 
 #define TABLE_OPTION                                                                               \
-    {                                                                                              \
-        "table", "DB.TABLE", "Only this table; also `TABLE` or `DB.*`.", .list = &opt.tables       \
-    }
+    {"table", "DB.TABLE", "Only this table; also `TABLE` or `DB.*`.", .list = &opt.tables}
 
 static const struct ls_ctl_option log_options[] = {
     LS_RANGE_OPTIONS,

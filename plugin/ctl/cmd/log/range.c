@@ -78,7 +78,7 @@ enum ls_ctl_exit ls_range_open(struct ls_range *r, const struct ls_ctl_node *n, 
     const struct ls_range_choice *c = &ls_range_choice;
     struct ls_history *h = &r->history;
     int64_t first = 0, last = INT64_MAX, now_s = ls_moment_now();
-    struct ls_error err = {0};
+    struct ls_error err = {};
 
     *r = (struct ls_range){.since_s = INT64_MIN, .until_s = INT64_MAX, .follow = follow};
     if ((c->since != NULL && ls_moment_parse(c->since, now_s, &r->since_s, &err) != LS_OK) ||
@@ -159,7 +159,7 @@ bool ls_range_next(struct ls_range *r, enum ls_ctl_exit *code)
 {
     struct ls_history *h = &r->history;
     const struct ls_transaction *t = &h->transaction;
-    struct ls_error err = {0};
+    struct ls_error err = {};
     enum ls_rc rc;
 
     *code = LS_CTL_OK;

@@ -25,7 +25,7 @@ static void add_schema(json_t *findings, const struct ls_ctl_cluster *c,
 
     LS_EACH_JSON (f, found) {
         bool note = ls_ctl_json_is(f, "severity", "note");
-        LS_AUTO_BUF struct ls_ctl_buf text = {0};
+        LS_AUTO_BUF struct ls_ctl_buf text = {};
 
         ls_ctl_buf_add(&text, "%s %s", ls_ctl_json_get(f, "problem"), ls_ctl_json_get(f, "fix"));
         LS_EACH_JSON (statement, json_object_get(f, "sql")) {
@@ -45,7 +45,7 @@ static void add_other_engines(json_t *findings, struct ls_ctl_node *n)
 {
     json_auto_t *tables = ls_other_engines_find(n);
     json_auto_t *sql = json_array();
-    LS_AUTO_BUF struct ls_ctl_buf text = {0};
+    LS_AUTO_BUF struct ls_ctl_buf text = {};
 
     if (tables == NULL) {
         ls_ctl_buf_add(&text, "Tables outside InnoDB could not be looked for: %s", n->error);
@@ -107,7 +107,7 @@ static enum ls_ctl_exit report(const struct ls_ctl_cluster *c, enum ls_ctl_provi
 static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
 {
     enum ls_ctl_provider target = ls_migrate_to != NULL ? ls_migrate_target() : LS_CTL_LOCKSTEP;
-    LS_AUTO_BY(ls_ctl_cluster_close) struct ls_ctl_cluster c = {0};
+    LS_AUTO_BY(ls_ctl_cluster_close) struct ls_ctl_cluster c = {};
 
     if (target == LS_CTL_NO_PROVIDER || ls_other_engines_check_option(other_engines) != LS_CTL_OK) {
         return LS_CTL_USAGE;

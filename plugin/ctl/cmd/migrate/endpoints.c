@@ -83,7 +83,7 @@ static void add_setting(struct ls_ctl_buf *command, const char *name, const char
 
 static json_t *command_for(const struct ls_ctl_node *n, const char *before)
 {
-    LS_AUTO_BUF struct ls_ctl_buf command = {0};
+    LS_AUTO_BUF struct ls_ctl_buf command = {};
 
     ls_ctl_buf_add(&command, "lockstepctl migrate health --yes");
     for (const struct setting *s = settings; s->name != NULL && plugin_port(n) != 0; s++) {
@@ -113,7 +113,7 @@ static void add_endpoint(json_t *all, struct ls_ctl_node *n, struct ls_ctl_buf *
 json_t *ls_migrate_endpoints(const struct ls_ctl_cluster *c, enum ls_ctl_provider target)
 {
     json_t *all = json_array();
-    LS_AUTO_BUF struct ls_ctl_buf before = {0};
+    LS_AUTO_BUF struct ls_ctl_buf before = {};
 
     for (int replicas = 0; replicas <= 1 && target == LS_CTL_GALERA; replicas++) {
         LS_EACH_NODE (n, c) {

@@ -27,10 +27,7 @@
 static int64_t timeout_us = 120000000;
 
 #define TIMEOUT_OPTION                                                                             \
-    {                                                                                              \
-        "timeout", "TIME", "How long each phase may take. Default: 2m.",                           \
-            .duration_us = &timeout_us                                                             \
-    }
+    {"timeout", "TIME", "How long each phase may take. Default: 2m.", .duration_us = &timeout_us}
 
 static const struct ls_ctl_option fence_options[] = {
     {"to", "PROVIDER", "`lockstep` or `galera`. Required.", .text = &ls_migrate_to},
@@ -85,7 +82,7 @@ static bool is_level(const struct ls_ctl_cluster *c)
 
 static enum ls_ctl_exit fail_wait(const struct ls_ctl_cluster *c, const char *what)
 {
-    LS_AUTO_BUF struct ls_ctl_buf states = {0};
+    LS_AUTO_BUF struct ls_ctl_buf states = {};
 
     for (size_t i = 0; i < c->count; i++) {
         const struct ls_ctl_node *n = c->nodes[i];
@@ -347,9 +344,9 @@ static bool is_fenced_by(const struct ls_ctl_node *n, const struct ls_migrate_pl
 static enum ls_ctl_exit run_fence(const struct ls_ctl_list *arguments)
 {
     enum ls_ctl_provider target = ls_migrate_target();
-    LS_AUTO_BY(ls_migrate_plan_free) struct ls_migrate_plan plan = {0};
-    struct ls_error err = {0};
-    LS_AUTO_BY(ls_ctl_cluster_close) struct ls_ctl_cluster c = {0};
+    LS_AUTO_BY(ls_migrate_plan_free) struct ls_migrate_plan plan = {};
+    struct ls_error err = {};
+    LS_AUTO_BY(ls_ctl_cluster_close) struct ls_ctl_cluster c = {};
 
     if (target == LS_CTL_NO_PROVIDER) {
         return LS_CTL_USAGE;
@@ -398,9 +395,9 @@ static enum ls_ctl_exit take_down(struct ls_ctl_cluster *c)
 
 static enum ls_ctl_exit run_unfence(const struct ls_ctl_list *arguments)
 {
-    LS_AUTO_BY(ls_ctl_cluster_close) struct ls_ctl_cluster c = {0};
-    LS_AUTO_BY(ls_migrate_plan_free) struct ls_migrate_plan plan = {0};
-    struct ls_error err = {0};
+    LS_AUTO_BY(ls_ctl_cluster_close) struct ls_ctl_cluster c = {};
+    LS_AUTO_BY(ls_migrate_plan_free) struct ls_migrate_plan plan = {};
+    struct ls_error err = {};
 
     if (ls_migrate_plan_load(&plan, &err) != LS_OK) {
         return ls_ctl_fail(LS_CTL_USAGE, "%s", err.text);

@@ -41,7 +41,7 @@ struct report {
 /* Nodes with the same finding share it. */
 LS_CTL_PRINTF(3, 4) static void add(struct report *r, enum level level, const char *fmt, ...)
 {
-    LS_AUTO_BUF struct ls_ctl_buf b = {0};
+    LS_AUTO_BUF struct ls_ctl_buf b = {};
     json_t *finding = NULL;
     va_list args;
 
@@ -153,7 +153,7 @@ static bool is_derived(const char *name)
 /* The options of this node that the target ignores (Lockstep) or refuses (Galera). */
 static void check_options(struct report *r, enum ls_ctl_provider target)
 {
-    LS_AUTO_BUF struct ls_ctl_buf list = {0};
+    LS_AUTO_BUF struct ls_ctl_buf list = {};
 
     for (size_t i = 0; i < ls_provider_option_count; i++) {
         const struct ls_option_def *def = &ls_provider_option_defs[i];

@@ -84,7 +84,7 @@ static char *value_in(const char *text, const char *wanted)
 
 static enum ls_rc write_config(const char *path, char *text, json_t *settings, struct ls_error *err)
 {
-    LS_AUTO_BUF struct ls_ctl_buf out = {0};
+    LS_AUTO_BUF struct ls_ctl_buf out = {};
     const char *key;
     const json_t *value;
 

@@ -46,8 +46,8 @@ static const char *take_added_options(struct ls_option_edits *edits)
 
 struct ls_migrate_log_key ls_migrate_log_key_plan(struct ls_option_edits *edits)
 {
-    struct ls_migrate_log_key key = {0};
-    struct place p = {0};
+    struct ls_migrate_log_key key = {};
+    struct place p = {};
 
     if (ls_setup_secrecy_log_option()[0] != '\0') {
         (void)ls_ctl_option_files_read(note_place, &p, NULL);

@@ -85,7 +85,7 @@ enum ls_rc ls_migrate_plan_load(struct ls_migrate_plan *plan, struct ls_error *e
     size_t size;
     enum ls_rc rc = ls_file_read_small(state_path(), STATE_MAX, &text, &size, err);
 
-    *plan = (struct ls_migrate_plan){0};
+    *plan = (struct ls_migrate_plan){};
     if (rc == LS_E_NOTFOUND) {
         return ls_error_set(err, rc,
                             "There is no state file %.300s. Run this where you ran `lockstepctl "
@@ -202,7 +202,7 @@ static void add_stamp(struct ls_migrate_stamps *s, struct ls_ctl_node *n, const 
  * and clients alter their own. */
 struct ls_migrate_stamps ls_migrate_stamps(struct ls_ctl_node *n)
 {
-    struct ls_migrate_stamps s = {0};
+    struct ls_migrate_stamps s = {};
     json_auto_t *tables =
         ls_ctl_rows(n, "SELECT table_schema AS s, table_name AS t "
                        "FROM information_schema.tables WHERE table_schema NOT IN "

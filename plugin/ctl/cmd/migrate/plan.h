@@ -23,10 +23,8 @@ struct ls_migrate_plan {
 /* The options --to and --state. */
 extern const char *ls_migrate_to, *ls_migrate_state_path;
 #define LS_MIGRATE_STATE_OPTION                                                                    \
-    {                                                                                              \
-        "state", "FILE", "The migration's state file. Default: `~/.lockstep-migrate.json`.",       \
-            .text = &ls_migrate_state_path                                                         \
-    }
+    {"state", "FILE", "The migration's state file. Default: `~/.lockstep-migrate.json`.",          \
+     .text = &ls_migrate_state_path}
 
 /* --to. LS_CTL_NO_PROVIDER after printing that it is missing or invalid. */
 enum ls_ctl_provider ls_migrate_target(void);

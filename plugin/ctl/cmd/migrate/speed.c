@@ -71,14 +71,14 @@ void ls_migrate_speed_notes(const struct ls_ctl_cluster *c,
                             void (*note)(void *ctx, struct ls_ctl_node *n, const char *text),
                             void *ctx)
 {
-    LS_AUTO_BUF struct ls_ctl_buf times = {0};
+    LS_AUTO_BUF struct ls_ctl_buf times = {};
     double sync_ms, round_trip_ms;
 
     ls_cost_probe(c, &sync_ms, &round_trip_ms);
     describe_times(&times, sync_ms, round_trip_ms);
     note(ctx, NULL, times.text);
     LS_EACH_NODE (n, c) {
-        struct ls_ctl_buf commit = {0}, read = {0};
+        struct ls_ctl_buf commit = {}, read = {};
 
         if (n->mysql == NULL || n->provider != LS_CTL_GALERA) {
             continue;

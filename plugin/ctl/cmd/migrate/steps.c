@@ -34,7 +34,7 @@ static json_t *make_steps(const struct ls_ctl_cluster *c, enum ls_ctl_provider t
                           const char *position, bool in_turn, const json_t *endpoints)
 {
     json_t *steps = json_array();
-    LS_AUTO_BUF struct ls_ctl_buf change = {0};
+    LS_AUTO_BUF struct ls_ctl_buf change = {};
 
     ls_ctl_buf_add(&change, "lockstepctl migrate switch --yes --to %s", ls_migrate_word(target));
     if (in_turn) {

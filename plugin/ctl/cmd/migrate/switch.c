@@ -83,7 +83,7 @@ static enum ls_ctl_exit read_settings(struct job *job)
     LS_AUTO char *home = ls_ctl_server_setting("wsrep_data_home_dir");
     LS_AUTO char *text = ls_ctl_server_setting("wsrep_provider_options");
     struct ls_provider_options *parsed = NULL;
-    struct ls_error err = {0};
+    struct ls_error err = {};
 
     snprintf(job->data_dir, sizeof(job->data_dir), "%s", data);
     ls_logger_set_sink(discard_line);
@@ -149,7 +149,7 @@ static bool is_running(const struct job *job)
 
 static enum ls_ctl_exit read_state(struct job *job)
 {
-    struct ls_error err = {0};
+    struct ls_error err = {};
     LS_AUTO char *text = NULL;
     size_t size;
 
@@ -210,7 +210,7 @@ static void add_stale(struct job *job, const char *dir, const char *name)
 
 static void add_stale_log(struct job *job, const char *dir)
 {
-    struct ls_file_list list = {0};
+    struct ls_file_list list = {};
     LS_AUTO char *full = path_in(job, dir, "");
 
     if (ls_file_list_dir(full, "lockstep-", "", &list, NULL) == LS_OK) {
@@ -384,7 +384,7 @@ static enum ls_rc cancel_invitations(struct ls_error *err)
  * The fence holds until then. */
 static enum ls_ctl_exit change(const struct job *job)
 {
-    struct ls_error err = {0};
+    struct ls_error err = {};
     enum ls_rc rc = write_position(job, &err);
 
     for (size_t i = 0; i < json_array_size(job->stale) && rc == LS_OK; i++) {

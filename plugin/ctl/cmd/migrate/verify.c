@@ -232,9 +232,9 @@ static void report(const struct ls_ctl_cluster *c, const struct ls_migrate_plan 
 
 static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
 {
-    LS_AUTO_BY(ls_migrate_plan_free) struct ls_migrate_plan plan = {0};
-    struct ls_error err = {0};
-    LS_AUTO_BY(ls_ctl_cluster_close) struct ls_ctl_cluster c = {0};
+    LS_AUTO_BY(ls_migrate_plan_free) struct ls_migrate_plan plan = {};
+    struct ls_error err = {};
+    LS_AUTO_BY(ls_ctl_cluster_close) struct ls_ctl_cluster c = {};
 
     if (ls_migrate_plan_load(&plan, &err) != LS_OK) {
         return ls_ctl_fail(LS_CTL_USAGE, "%s", err.text);

@@ -2,8 +2,6 @@
 #ifndef LS_CTL_CMD_RECOVER_PLAN_H
 #define LS_CTL_CMD_RECOVER_PLAN_H
 
-#include <stdbool.h>
-
 struct ls_recover_facts {
     /* The recovery source, as in `lockstepctl position`. */
     const char *name;

@@ -50,8 +50,8 @@ static struct last_commit read_last(const struct ls_ctl_node *local, const char 
                                ? ls_source_find(local)
                                : (struct ls_source){.dir = ls_ctl_log_dir(datadir),
                                                     .key_file = ls_ctl_log_key_file(datadir)};
-    struct last_commit last = {0};
-    struct ls_error err = {0};
+    struct last_commit last = {};
+    struct ls_error err = {};
     struct ls_history h;
 
     enum ls_rc rc = ls_history_open(&h, log.dir, log.key_file, &err);
@@ -91,7 +91,7 @@ void ls_ctl_takeover_explain(json_t *plan, const json_t *source, const struct ls
                              const char *datadir)
 {
     int64_t seqno = ls_ctl_json_number(plan, "seqno", 0), until_s = complete_until(plan, source);
-    struct last_commit last = {0};
+    struct last_commit last = {};
 
     if (datadir != NULL || ls_ctl_is_local(local)) {
         last = read_last(local, datadir, seqno);

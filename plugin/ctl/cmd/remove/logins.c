@@ -15,7 +15,7 @@
 
 static struct ls_address address_of(const struct ls_ctl_member *row)
 {
-    struct ls_address a = {0};
+    struct ls_address a = {};
 
     (void)ls_address_parse_setting(row->group_address, 1, &a, NULL);
     return a;

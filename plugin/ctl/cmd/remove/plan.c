@@ -46,7 +46,7 @@ static bool has_member_in(const struct ls_ctl_members *nodes, const char *site)
 struct ls_remove_plan ls_remove_plan(const struct ls_ctl_members *nodes, const char *word,
                                      bool site_is_gone)
 {
-    struct ls_remove_plan p = {0};
+    struct ls_remove_plan p = {};
     size_t matches = 0;
 
     LS_EACH_MEMBER (m, nodes) {

@@ -49,7 +49,7 @@ struct outcome {
 static enum ls_ctl_exit refuse_word(const struct ls_ctl_members *nodes, const char *word,
                                     enum ls_ctl_exit code)
 {
-    LS_AUTO_BUF struct ls_ctl_buf names = {0}, matches = {0};
+    LS_AUTO_BUF struct ls_ctl_buf names = {}, matches = {};
 
     LS_EACH_MEMBER (m, nodes) {
         ls_ctl_buf_add(&names, "%s%s", m > nodes->at ? ", " : "", m->name);
@@ -294,7 +294,7 @@ static enum ls_ctl_exit remove_target(const struct ls_ctl_cluster *c,
     }
     print_plan(plan);
     warn_of_invitees(agent, nodes, target);
-    struct outcome o = {0};
+    struct outcome o = {};
     bool removed = ls_ctl_confirm(&code, "Remove %s from the cluster?", name);
     if (removed) {
         code = check_again(agent, target);
@@ -340,7 +340,7 @@ static enum ls_ctl_exit remove_named(const struct ls_ctl_cluster *c, const char 
 
 static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
 {
-    LS_AUTO_BY(ls_ctl_cluster_close) struct ls_ctl_cluster c = {0};
+    LS_AUTO_BY(ls_ctl_cluster_close) struct ls_ctl_cluster c = {};
 
     if (!ls_ctl_cluster_open(&c)) {
         ls_ctl_cluster_warn(&c);

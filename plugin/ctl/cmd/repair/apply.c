@@ -148,7 +148,7 @@ static bool repair_in_batches(struct work *w)
 static void warn_of_stop(const struct work *w)
 {
     const struct ls_verify *v = &w->r->v;
-    LS_AUTO_BUF struct ls_ctl_buf text = {0};
+    LS_AUTO_BUF struct ls_ctl_buf text = {};
 
     for (size_t i = 0; i < w->count; i++) {
         ls_ctl_buf_add(&text, "%s%s.%s", i > 0 ? ", " : "", w->shares[i].table->db,

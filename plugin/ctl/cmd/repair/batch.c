@@ -116,7 +116,7 @@ static bool lock_rows(const struct work *w, struct ls_verify_peer *p)
     bool ok = ls_ctl_exec(n, "START TRANSACTION");
 
     for (const struct part *part = w->parts; part < w->parts + w->batch->count; part++) {
-        LS_AUTO_BUF struct ls_ctl_buf from = {0};
+        LS_AUTO_BUF struct ls_ctl_buf from = {};
         bool changes = planned_cases(part, place_of(w, p)) > 0;
 
         ls_ctl_chunk_from(&from, &part->form->layout);
@@ -282,7 +282,7 @@ static bool send_pieces(const struct work *w, struct ls_verify_peer *p, const st
 static bool has_source_rows(const struct work *w, struct ls_ctl_node *n, const struct part *part)
 {
     const struct ls_repair_rows *source = &part->changes[w->source].rows;
-    LS_AUTO_BY(ls_repair_rows_free) struct ls_repair_rows after = {0};
+    LS_AUTO_BY(ls_repair_rows_free) struct ls_repair_rows after = {};
 
     return ls_repair_rows_read(n, &part->form->layout, NULL, &part->conditions, &after) &&
            (ls_repair_copies_agree(&(struct ls_repair_copy){after.at, after.count},
@@ -359,7 +359,7 @@ static bool repair_in_pause(void *ctx)
 {
     struct work *w = ctx;
     struct ls_verify *v = &w->r->v;
-    struct ls_error err = {0};
+    struct ls_error err = {};
 
     for (size_t i = 0; i < w->batch->count; i++) {
         take_cases(w, &w->parts[i]);

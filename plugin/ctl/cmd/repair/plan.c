@@ -360,7 +360,7 @@ bool ls_repair_plan_make(struct ls_repair *r)
     r->v.guide = (struct ls_verify_guide){.ctx = r, .wants = wants, .examine = examine};
     ls_verify_compare(&r->v, &r->targets);
     bool ok = ls_verify_goes_on(&r->v) && (r->count == 0 || find_families(r));
-    r->v.guide = (struct ls_verify_guide){0};
+    r->v.guide = (struct ls_verify_guide){};
     for (size_t i = 0; ok && i < r->count; i++) {
         ok = gather_facts(r, &r->tables[i]);
     }

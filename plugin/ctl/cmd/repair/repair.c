@@ -151,7 +151,7 @@ static enum ls_ctl_exit apply(struct command *c)
                              ? ls_ctl_format("%s", save_path)
                              : ls_ctl_format("lockstep-repair-%" PRId64 ".sql", ls_moment_now());
     struct ls_repair_saved saved = {.path = path};
-    struct ls_error err = {0};
+    struct ls_error err = {};
 
     if (ls_repair_saved_create(&saved, &err) != LS_OK) {
         return ls_ctl_fail(LS_CTL_FAILED,
@@ -237,7 +237,7 @@ static enum ls_ctl_exit plan_and_apply(struct command *c)
 /* Two repairs from different sources would each copy a part of a large table. */
 static enum ls_ctl_exit lock(struct ls_verify *v)
 {
-    struct ls_error err = {0};
+    struct ls_error err = {};
     enum ls_rc rc = ls_ctl_common.dry_run ? LS_OK : ls_verify_lock(v, "lockstep-repair", &err);
 
     if (rc == LS_E_BUSY) {
@@ -278,7 +278,7 @@ static enum ls_ctl_exit repair(struct command *c)
 
 static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
 {
-    struct command c = {0};
+    struct command c = {};
 
     if (max_pause_us == 0) {
         return ls_ctl_fail(LS_CTL_USAGE, "--max-pause must be above 0");

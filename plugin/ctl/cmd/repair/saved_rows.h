@@ -5,8 +5,6 @@
 #include "plugin/ctl/cli/text.h"
 #include "wsrep/base/error.h"
 
-#include <stdbool.h>
-
 struct ls_repair_saved {
     const char *path;
     int fd;

@@ -60,7 +60,7 @@ static void add_command(struct ls_ctl_buf *b, const struct ls_repair *r, size_t 
 {
     ls_ctl_buf_add(b, "'lockstepctl repair");
     for (const struct ls_repair_table *t = r->tables; t < r->tables + r->count; t++) {
-        LS_AUTO_BUF struct ls_ctl_buf word = {0};
+        LS_AUTO_BUF struct ls_ctl_buf word = {};
 
         if (t->family == family) {
             add_name(&word, t->db);
@@ -167,7 +167,7 @@ static void add_refusal(struct ls_ctl_buf *b, const struct ls_repair *r,
 static char *refusal_of(const struct ls_repair *r, const struct ls_repair_table *t)
 {
     const struct ls_repair_table *reason = &r->tables[t->choice.table];
-    struct ls_ctl_buf b = {0};
+    struct ls_ctl_buf b = {};
 
     if (t->choice.verdict != LS_REPAIR_GOES_AHEAD && reason == t) {
         add_refusal(&b, r, t);
@@ -187,7 +187,7 @@ static void show_node(const struct ls_repair *r, const struct ls_repair_table *t
     const struct ls_repair_tally *tally = &t->tallies[peer];
     const int64_t counts[LS_REPAIR_ACTIONS] = {0, tally->inserted, tally->updated, tally->deleted};
     json_auto_t *node = json_pack("{s:o}", "node", ls_ctl_json_text(r->v.peers[peer].label));
-    LS_AUTO_BUF struct ls_ctl_buf line = {0};
+    LS_AUTO_BUF struct ls_ctl_buf line = {};
 
     for (enum ls_repair_action a = LS_REPAIR_INSERT; a < LS_REPAIR_ACTIONS; a++) {
         json_object_set_new(node, verbs[a], json_integer(counts[a]));
@@ -206,7 +206,7 @@ static json_t *show_table(const struct ls_repair *r, const struct ls_repair_tabl
 {
     size_t loser = ls_repair_heavy_loser(&t->facts, r->voters.peers);
     LS_AUTO char *refusal = refusal_of(r, t);
-    LS_AUTO_BUF struct ls_ctl_buf loss = {0};
+    LS_AUTO_BUF struct ls_ctl_buf loss = {};
     json_t *nodes = json_array();
 
     ls_ctl_say(LS_CTL_BOLD, "table %s.%s: %zu row%s", t->db, t->name, t->count,
@@ -277,7 +277,7 @@ static void advise_rebuild(const struct ls_repair *r)
     json_auto_t *names = json_array();
     bool definitions = add_wrong_in_definitions(r, names);
     size_t donor = r->voters.source;
-    LS_AUTO_BUF struct ls_ctl_buf wrong = {0};
+    LS_AUTO_BUF struct ls_ctl_buf wrong = {};
 
     if (donor != LS_REPAIR_NO_PEER) {
         json_array_clear(names); /* the majority does not count */

@@ -91,7 +91,7 @@ static bool set_variable(struct transfer *t, size_t column, const char *value, s
 {
     bool sent = ls_ctl_exec(t->to, "SET @v%zu = _binary''", column);
     size_t piece = size / LARGE_PIECES + 1;
-    LS_AUTO_BUF struct ls_ctl_buf text = {0};
+    LS_AUTO_BUF struct ls_ctl_buf text = {};
 
     for (size_t at = 0; sent && at < size; at += piece) {
         text.size = 0;
@@ -166,7 +166,7 @@ enum ls_rc ls_transfer_rows(struct ls_ctl_node *from, const struct ls_ctl_layout
                             struct ls_ctl_node *to, const char *db, const char *name, int64_t *rows,
                             struct ls_error *err)
 {
-    LS_AUTO_BY(ls_ctl_layout_free) struct ls_ctl_layout copy = {0};
+    LS_AUTO_BY(ls_ctl_layout_free) struct ls_ctl_layout copy = {};
     struct ls_ctl_sum wanted, found;
     struct transfer t = {.to = to};
 

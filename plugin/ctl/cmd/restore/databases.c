@@ -66,7 +66,7 @@ static enum ls_rc list_present(const struct ls_databases *d, json_t *present, st
 
 static bool read_sum(struct ls_ctl_node *n, const json_t *table, struct ls_ctl_sum *sum)
 {
-    LS_AUTO_BY(ls_ctl_layout_free) struct ls_ctl_layout layout = {0};
+    LS_AUTO_BY(ls_ctl_layout_free) struct ls_ctl_layout layout = {};
 
     if (!ls_ctl_layout_read(n, ls_ctl_json_get(table, "db"), ls_ctl_json_get(table, "name"),
                             &layout)) {
@@ -156,7 +156,7 @@ enum ls_rc ls_databases_begin(struct ls_databases *d, struct ls_error *err)
 static bool awaits_view(const struct ls_databases *d, const json_t *view)
 {
     LS_EACH_JSON (other, d->objects) {
-        LS_AUTO_BUF struct ls_ctl_buf name = {0};
+        LS_AUTO_BUF struct ls_ctl_buf name = {};
 
         if (other != view && ls_object_is(other, "view") && is_pending(other)) {
             ls_ctl_buf_sql(&name, "`%s`.`%s`", ls_ctl_json_get(other, "db"),
@@ -312,7 +312,7 @@ bool ls_databases_report(const struct ls_databases *d, json_t *result)
 void ls_databases_warn_of_missing(struct ls_object_servers s, const char *db, json_t *missing)
 {
     json_auto_t *then = ls_objects_list(s.from, db), *now = ls_objects_list(s.to, db);
-    LS_AUTO_BUF struct ls_ctl_buf names = {0};
+    LS_AUTO_BUF struct ls_ctl_buf names = {};
     size_t count = 0;
 
     if (then == NULL || now == NULL) {

@@ -38,7 +38,7 @@ static json_t *find_key(const struct ls_blueprint *b, const struct ls_lexer *s)
     json_t *found = NULL;
 
     LS_EACH_JSON (key, b->keys) {
-        LS_AUTO_BUF struct ls_ctl_buf quoted = {0};
+        LS_AUTO_BUF struct ls_ctl_buf quoted = {};
 
         ls_ctl_buf_sql(&quoted, "`%s`", ls_ctl_json_get(key, "name"));
         found = quoted.size == s->size && memcmp(quoted.text, s->at, s->size) == 0 ? key : found;
@@ -151,7 +151,7 @@ static bool read_parts(struct ls_ctl_node *n, struct ls_blueprint *b, const char
 enum ls_rc ls_blueprint_read(struct ls_ctl_node *n, const char *db, const char *name,
                              struct ls_blueprint *out, struct ls_error *err)
 {
-    *out = (struct ls_blueprint){0};
+    *out = (struct ls_blueprint){};
     LS_AUTO char *kind =
         !ls_ctl_layout_read(n, db, name, &out->layout)
             ? NULL
@@ -240,7 +240,7 @@ static bool choose_name(const struct ls_blueprint *b, struct ls_ctl_node *n, jso
 static bool add_key(struct ls_ctl_node *n, const char *table, const json_t *key,
                     const char *replaced)
 {
-    LS_AUTO_BUF struct ls_ctl_buf parent = {0}, drop = {0};
+    LS_AUTO_BUF struct ls_ctl_buf parent = {}, drop = {};
 
     if (replaced != NULL) {
         ls_ctl_buf_sql(&drop, "DROP FOREIGN KEY `%s`, ", replaced);
@@ -260,7 +260,7 @@ static bool add_key(struct ls_ctl_node *n, const char *table, const json_t *key,
  * _utf8mb4'...' takes as they are. rest follows FOR EACH ROW. */
 static bool add_trigger(struct ls_ctl_node *n, const char *table, const json_t *t, const char *rest)
 {
-    LS_AUTO_BUF struct ls_ctl_buf sql = {0};
+    LS_AUTO_BUF struct ls_ctl_buf sql = {};
 
     ls_ctl_buf_sql(&sql, "%sTRIGGER `%s` %sON `%s` FOR EACH ROW%s", ls_ctl_json_get(t, "head"),
                    ls_ctl_json_get(t, "new_name"), ls_ctl_json_get(t, "when"), table, rest);
@@ -271,7 +271,7 @@ static bool add_trigger(struct ls_ctl_node *n, const char *table, const json_t *
 bool ls_blueprint_create(const struct ls_blueprint *b, struct ls_ctl_node *from,
                          struct ls_ctl_node *to, const char *table)
 {
-    LS_AUTO_BUF struct ls_ctl_buf body = {0};
+    LS_AUTO_BUF struct ls_ctl_buf body = {};
 
     if (!ls_exact_values_add(from, &b->layout, b->body.text, &body)) {
         snprintf(to->error, sizeof(to->error), "cannot read its definition in the backup: %.400s",
@@ -356,7 +356,7 @@ static bool yield_trigger(const struct ls_blueprint *b, struct ls_ctl_node *n, j
 {
     const char *name = ls_ctl_json_get(t, "name"), *table = b->layout.name;
     uint64_t hash = ls_hash64_seeded(name, strlen(name), ls_hash64(table, strlen(table)));
-    LS_AUTO_BUF struct ls_ctl_buf rest = {0};
+    LS_AUTO_BUF struct ls_ctl_buf rest = {};
 
     json_object_set_new(t, "new_name", json_sprintf(WORK_NAME "%016" PRIx64, hash));
     ls_ctl_buf_sql(
@@ -379,7 +379,7 @@ static bool yield_trigger(const struct ls_blueprint *b, struct ls_ctl_node *n, j
 static bool reclaim_trigger(const struct ls_blueprint *b, struct ls_ctl_node *n, json_t *t)
 {
     const char *alias = ls_ctl_json_get(t, "alias");
-    LS_AUTO_BUF struct ls_ctl_buf rest = {0};
+    LS_AUTO_BUF struct ls_ctl_buf rest = {};
 
     if (alias[0] == '\0') {
         return true;

@@ -115,7 +115,7 @@ bool ls_restore_key_fits(struct ls_ctl_node *n, const json_t *key, const char *d
 bool ls_restore_key_holds(struct ls_ctl_node *n, const json_t *key)
 {
     const char *db = ls_ctl_json_get(key, "db"), *child = ls_ctl_json_get(key, "child");
-    LS_AUTO_BUF struct ls_ctl_buf orphans = {0};
+    LS_AUTO_BUF struct ls_ctl_buf orphans = {};
 
     ls_ctl_buf_sql(&orphans,
                    "FROM `%s`.`%s` c WHERE %s AND NOT EXISTS (SELECT 1 FROM `%s`.`%s` p WHERE %s)",

@@ -113,7 +113,7 @@ static bool is_engine_file(const char *dir, const char *name, const char *prefix
 static enum ls_rc find_file(const char *datadir, const char *option, const char *home,
                             const char *prefix, void *ctx, struct ls_error *err)
 {
-    LS_AUTO_BY(ls_file_list_free) struct ls_file_list list = {0};
+    LS_AUTO_BY(ls_file_list_free) struct ls_file_list list = {};
     struct ls_restore_dir_facts *f = ctx;
     enum ls_rc rc = ls_file_list_dir(home, prefix, "", &list, err);
 
@@ -170,7 +170,7 @@ static enum ls_rc move_file(const char *datadir, const char *home, const char *n
 static enum ls_rc move_files(const char *datadir, const char *option, const char *home,
                              const char *prefix, void *made, struct ls_error *err)
 {
-    LS_AUTO_BY(ls_file_list_free) struct ls_file_list list = {0};
+    LS_AUTO_BY(ls_file_list_free) struct ls_file_list list = {};
     enum ls_rc rc = ls_tree_make_dir(home, LS_TREE_PRIVATE, err);
 
     rc = rc == LS_OK ? ls_folder_give(home, datadir, err) : rc == LS_E_EXISTS ? LS_OK : rc;
@@ -185,7 +185,7 @@ static enum ls_rc move_files(const char *datadir, const char *option, const char
 
 enum ls_rc ls_external_dirs_fill(const char *datadir, struct ls_error *err)
 {
-    LS_AUTO_BY(ls_argv_free) struct ls_argv made = {0};
+    LS_AUTO_BY(ls_argv_free) struct ls_argv made = {};
     enum ls_rc rc = is_configured(datadir) ? each_home(datadir, move_files, &made, err) : LS_OK;
 
     for (size_t i = 0; rc != LS_OK && i < made.count; i++) {

@@ -76,8 +76,8 @@ enum ls_rc ls_aside_check(const char *datadir, const char *aside, struct ls_erro
 /* mv also moves between file systems, and keeps owners and labels. */
 enum ls_rc ls_aside_move(const char *datadir, const char *aside, struct ls_error *err)
 {
-    LS_AUTO_BY(ls_file_list_free) struct ls_file_list list = {0};
-    LS_AUTO_BY(ls_argv_free) struct ls_argv a = {0};
+    LS_AUTO_BY(ls_file_list_free) struct ls_file_list list = {};
+    LS_AUTO_BY(ls_argv_free) struct ls_argv a = {};
     int pid;
 
     LS_TRY(ls_file_list_dir(datadir, "", "", &list, err));

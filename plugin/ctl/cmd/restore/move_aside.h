@@ -5,8 +5,6 @@
 
 #include "wsrep/base/error.h"
 
-#include <stdbool.h>
-
 /* It is the datadir of the option files. */
 bool ls_aside_is_possible(const char *datadir);
 /* An error is a refusal. */

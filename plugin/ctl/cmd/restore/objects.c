@@ -182,7 +182,7 @@ static char *encode_program(struct ls_ctl_node *to, const json_t *o, const char 
     const size_t size = strlen(text), body_size = (size_t)ls_ctl_json_number(o, "body_size", 0);
     const size_t body = body_size <= size ? size - body_size : 0, start = find_utf8(o, text, body);
     LS_AUTO char *part = ls_ctl_format("%.*s", (int)(body - start), text + start);
-    LS_AUTO_BUF struct ls_ctl_buf disabled = {0};
+    LS_AUTO_BUF struct ls_ctl_buf disabled = {};
 
     if (ls_ctl_json_true(o, "is_over") && !add_disabled(&disabled, part)) {
         snprintf(to->error, sizeof(to->error), "its definition has an unknown form");

@@ -5,8 +5,6 @@
 
 #include "wsrep/base/error.h"
 
-#include <stdbool.h>
-
 enum ls_restore_action {
     LS_RESTORE_CREATE = 1,
     LS_RESTORE_FILL,    /* an empty directory, which a failure empties again */

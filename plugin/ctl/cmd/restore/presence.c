@@ -47,7 +47,7 @@ static bool may_have(const json_t *files, bool lists_files, const json_t *name)
     bool found = false;
 
     for (int reserved = 0; reserved < 4; reserved++) {
-        LS_AUTO_BUF struct ls_ctl_buf path = {0};
+        LS_AUTO_BUF struct ls_ctl_buf path = {};
 
         ls_ctl_buf_add(&path, "%s%s", ls_ctl_json_get(name, "folder"),
                        (reserved & 1) != 0 ? RESERVED : "");

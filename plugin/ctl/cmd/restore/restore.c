@@ -35,7 +35,7 @@ struct restore {
 
 static enum ls_ctl_exit read_goal(struct ls_restore_goal *goal)
 {
-    struct ls_error err = {0};
+    struct ls_error err = {};
     int64_t first, last;
 
     goal->timeline = opt.timeline < 0           ? 0
@@ -74,7 +74,7 @@ static enum ls_rc stop_at_content(void *ctx, const struct ls_folder_entry *e, st
 static enum ls_rc gather_facts(struct ls_restore_dir_facts *f, struct ls_error *err)
 {
     LS_AUTO char *mark = ls_ctl_format("%s/" LS_REBUILD_UNFINISHED, f->path);
-    LS_AUTO_BY(ls_file_list_free) struct ls_file_list list = {0};
+    LS_AUTO_BY(ls_file_list_free) struct ls_file_list list = {};
     enum ls_rc rc = ls_file_list_dir(f->path, "", "", &list, err);
 
     f->exists = rc != LS_E_NOTFOUND;
@@ -290,7 +290,7 @@ static void name_timeline(const struct ls_rebuild *r)
 
 static enum ls_ctl_exit restore(struct restore *r)
 {
-    struct ls_error err = {0};
+    struct ls_error err = {};
     enum ls_ctl_exit code = LS_CTL_OK;
     enum ls_rc rc = plan_target(r, &err);
 
@@ -321,7 +321,7 @@ static enum ls_ctl_exit restore(struct restore *r)
 static enum ls_ctl_exit choose_history(struct ls_rebuild *rebuild)
 {
     LS_AUTO_NODE struct ls_ctl_node *n = NULL;
-    struct ls_error err = {0};
+    struct ls_error err = {};
 
     if (opt.tables.names.count > 0 && (n = ls_ctl_open_first()) == NULL) {
         return LS_CTL_FAILED;
@@ -333,7 +333,7 @@ static enum ls_ctl_exit choose_history(struct ls_rebuild *rebuild)
 
 static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
 {
-    LS_AUTO_BY(ls_rebuild_close) struct ls_rebuild rebuild = {0};
+    LS_AUTO_BY(ls_rebuild_close) struct ls_rebuild rebuild = {};
     enum ls_ctl_exit code = ls_rebuild_open(&rebuild, arguments);
 
     ls_ctl_show_steps();

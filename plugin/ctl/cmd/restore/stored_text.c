@@ -76,7 +76,7 @@ static bool execute(struct ls_ctl_node *n, const json_t *context, const char *sq
 bool ls_stored_execute(struct ls_ctl_node *n, const json_t *context, const char *sql)
 {
     const char *wanted = ls_ctl_json_get(context, "db_collation");
-    LS_AUTO_BUF struct ls_ctl_buf back = {0};
+    LS_AUTO_BUF struct ls_ctl_buf back = {};
 
     if (wanted[0] == '\0') {
         return execute(n, context, sql);

@@ -125,7 +125,7 @@ static enum ls_rc open_session(struct ls_ctl_node *n, struct ls_error *err)
 static struct table *add_table(struct job *j)
 {
     j->tables = ls_resize_array(j->tables, j->count + 1, sizeof(*j->tables));
-    j->tables[j->count] = (struct table){0};
+    j->tables[j->count] = (struct table){};
     return &j->tables[j->count++];
 }
 
@@ -511,7 +511,7 @@ static enum ls_rc add_keys_and_triggers(struct job *j, struct table *t, struct l
 
 static bool swap_tables(struct job *j)
 {
-    LS_AUTO_BUF struct ls_ctl_buf pairs = {0};
+    LS_AUTO_BUF struct ls_ctl_buf pairs = {};
 
     for (const struct table *t = j->tables; t < j->tables + j->count; t++) {
         if (t->action == LS_RESTORE_REPLACE) {
@@ -606,7 +606,7 @@ static enum ls_rc warn_of_missing(struct job *j, struct table *t, struct ls_erro
 
 static enum ls_ctl_exit execute(struct job *j)
 {
-    struct ls_error err = {0};
+    struct ls_error err = {};
     enum ls_rc rc = stage_all(j, &err);
 
     if (rc != LS_OK) {
@@ -652,7 +652,7 @@ static enum ls_ctl_exit execute(struct job *j)
 static enum ls_ctl_exit restore(struct job *j)
 {
     enum ls_ctl_exit code = LS_CTL_OK;
-    struct ls_error err = {0};
+    struct ls_error err = {};
 
     for (size_t i = 0; i < j->choice->names.count; i++) {
         if (parse_name(j, j->choice->names.items[i], &err) != LS_OK) {

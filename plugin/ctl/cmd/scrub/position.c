@@ -13,7 +13,7 @@
 
 void ls_scrub_positions_load(struct ls_scrub_positions *all)
 {
-    struct ls_error err = {0};
+    struct ls_error err = {};
     LS_AUTO char *text = NULL;
     size_t size = 0;
     enum ls_rc rc = all->path != NULL
@@ -32,7 +32,7 @@ void ls_scrub_positions_load(struct ls_scrub_positions *all)
 
 void ls_scrub_positions_save(struct ls_scrub_positions *all)
 {
-    struct ls_error err = {0};
+    struct ls_error err = {};
     int fd;
 
     if (all->path == NULL || !all->unsaved) {
@@ -54,7 +54,7 @@ void ls_scrub_positions_save(struct ls_scrub_positions *all)
 /* All that a key's literals depend on. */
 static json_t *place_of(int64_t id, const struct ls_ctl_layout *t)
 {
-    LS_AUTO_BUF struct ls_ctl_buf text = {0};
+    LS_AUTO_BUF struct ls_ctl_buf text = {};
 
     ls_ctl_buf_add(&text, "%" PRId64, id);
     ls_ctl_buf_sql(&text, " `%s`.`%s`", t->db, t->name);
@@ -86,7 +86,7 @@ struct ls_ctl_bound ls_scrub_position_get(const struct ls_scrub_positions *all, 
     const json_t *position = json_object_get(all->by_walk, walk);
     const json_t *literals = json_object_get(position, "literals");
     json_auto_t *place = place_of(id, t);
-    struct ls_ctl_bound key = {0};
+    struct ls_ctl_bound key = {};
 
     if (json_equal(place, json_object_get(position, "place")) && t->key_count > 0 &&
         json_array_size(literals) == t->key_count) {

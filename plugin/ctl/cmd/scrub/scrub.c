@@ -200,7 +200,7 @@ static bool awaits_a_node(struct daemon *d)
 
 static enum round lock_and_walk(struct daemon *d)
 {
-    struct ls_error err = {0};
+    struct ls_error err = {};
     enum ls_rc rc = ls_verify_lock(&d->scrub.v, LS_SCRUB_LOCK, &err);
 
     if (rc != LS_OK) {

@@ -84,8 +84,8 @@ static void check_cluster(struct ls_problems *p, const struct ls_ctl_cluster *c)
 
 json_t *ls_scrub_survey(void)
 {
-    LS_AUTO_BY(ls_ctl_cluster_close) struct ls_ctl_cluster c = {0};
-    struct ls_problems p = {0};
+    LS_AUTO_BY(ls_ctl_cluster_close) struct ls_ctl_cluster c = {};
+    struct ls_problems p = {};
     json_t *findings = json_array();
 
     if (ls_ctl_cluster_open(&c) && ls_ctl_has_quorum(c.nodes[0])) {

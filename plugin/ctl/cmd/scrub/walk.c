@@ -406,7 +406,7 @@ static void compare(struct walk *w)
         ls_verify_rows(v, w->tables);
     }
     ls_verify_rest(v);
-    v->guide = (struct ls_verify_guide){0};
+    v->guide = (struct ls_verify_guide){};
 }
 
 enum ls_scrub_end ls_scrub_walk(struct ls_scrub *s, const char *name)

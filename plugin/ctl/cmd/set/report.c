@@ -194,7 +194,7 @@ static void say_state(const json_t *on, const char *name, const char *given)
 enum ls_ctl_exit ls_set_report_change(struct ls_ctl_cluster *c, struct ls_ctl_node *origin,
                                       json_t *values)
 {
-    LS_AUTO_BY(free_survey) struct survey s = {0};
+    LS_AUTO_BY(free_survey) struct survey s = {};
     const char *name;
     json_t *value;
 
@@ -225,7 +225,7 @@ enum ls_ctl_exit ls_set_report_change(struct ls_ctl_cluster *c, struct ls_ctl_no
 /* "pending on a, b; overridden on c (151)", or that it is in force. For free(). */
 static char *summary(const json_t *all)
 {
-    struct ls_ctl_buf text = {0};
+    struct ls_ctl_buf text = {};
 
     for (size_t i = IN_FORCE + 1; i < STATES; i++) {
         bool is_first = true;
@@ -292,7 +292,7 @@ static json_t *add_line(struct ls_ctl_table *t, struct survey *s, const char *na
 
 enum ls_ctl_exit ls_set_report_list(struct ls_ctl_cluster *c)
 {
-    LS_AUTO_BY(free_survey) struct survey s = {0};
+    LS_AUTO_BY(free_survey) struct survey s = {};
     struct ls_ctl_node *source = c->nodes[0];
     const char *name;
     json_t *row;

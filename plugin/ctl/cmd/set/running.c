@@ -12,7 +12,7 @@
 /* The provider parses the value again. For free(). */
 static char *escape(const char *value)
 {
-    struct ls_ctl_buf out = {0};
+    struct ls_ctl_buf out = {};
 
     ls_ctl_buf_add(&out, "%s", "");
     for (; *value != '\0'; value++) {

@@ -43,7 +43,7 @@ static void warn_of_missing(const struct ls_ctl_cluster *c)
 
 static enum ls_ctl_exit set_everywhere(const struct ls_set_request *r, bool may_share)
 {
-    LS_AUTO_BY(ls_ctl_cluster_close) struct ls_ctl_cluster c = {0};
+    LS_AUTO_BY(ls_ctl_cluster_close) struct ls_ctl_cluster c = {};
 
     for (size_t i = 0; i < r->count; i++) {
         if (strcmp(r->pairs[i].name, "pc.bootstrap") == 0) {
@@ -115,8 +115,8 @@ static enum ls_ctl_exit open_cluster(struct ls_ctl_cluster *c)
 
 static enum ls_ctl_exit change(const struct ls_ctl_list *arguments)
 {
-    LS_AUTO_BY(ls_set_request_free) struct ls_set_request r = {0};
-    LS_AUTO_BY(ls_ctl_cluster_close) struct ls_ctl_cluster c = {0};
+    LS_AUTO_BY(ls_set_request_free) struct ls_set_request r = {};
+    LS_AUTO_BY(ls_ctl_cluster_close) struct ls_ctl_cluster c = {};
     const char *refused = "";
     struct ls_error err;
 
@@ -138,7 +138,7 @@ static enum ls_ctl_exit change(const struct ls_ctl_list *arguments)
 
 static enum ls_ctl_exit print_start_options(const char *datadir)
 {
-    LS_AUTO_BY(ls_argv_free) struct ls_argv words = {0};
+    LS_AUTO_BY(ls_argv_free) struct ls_argv words = {};
     json_t *printed = json_array();
 
     ls_start_settings_add(&words, datadir);
@@ -152,7 +152,7 @@ static enum ls_ctl_exit print_start_options(const char *datadir)
 
 static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
 {
-    LS_AUTO_BY(ls_ctl_cluster_close) struct ls_ctl_cluster c = {0};
+    LS_AUTO_BY(ls_ctl_cluster_close) struct ls_ctl_cluster c = {};
     const size_t count = arguments->count;
 
     if (list + reset + start_options + (all || temporary) > 1) {

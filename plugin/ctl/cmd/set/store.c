@@ -181,7 +181,7 @@ static void await_first_round(struct ls_ctl_node *n)
 
 static bool write_rows(struct ls_ctl_node *n, json_t *values)
 {
-    LS_AUTO_BUF struct ls_ctl_buf sql = {0};
+    LS_AUTO_BUF struct ls_ctl_buf sql = {};
     const char *name;
     json_t *value;
 
@@ -240,7 +240,7 @@ enum ls_ctl_exit ls_set_reset(struct ls_ctl_cluster *c, const struct ls_ctl_list
 {
     struct ls_ctl_node *n = choose_node(c);
     json_auto_t *values = json_object();
-    LS_AUTO_BUF struct ls_ctl_buf list = {0};
+    LS_AUTO_BUF struct ls_ctl_buf list = {};
 
     if (n == NULL) {
         return LS_CTL_REFUSED;

@@ -18,7 +18,7 @@
 char *ls_catch_up_others(const struct ls_ctl_node *n)
 {
     LS_AUTO_MEMBERS members = ls_ctl_members_of(n);
-    struct ls_ctl_buf names = {0};
+    struct ls_ctl_buf names = {};
 
     ls_ctl_buf_add(&names, "%s", "");
     LS_EACH_MEMBER (m, &members) {
@@ -66,7 +66,7 @@ enum ls_ctl_exit ls_catch_up_check(const struct ls_catch_up *c, const struct ls_
 /* For free(). Without systemd, nothing else makes the directory of Debian's socket. */
 static char *bootstrap_command(const struct ls_catch_up *c)
 {
-    struct ls_ctl_buf b = {0};
+    struct ls_ctl_buf b = {};
 
     if (c->bootstrap_command != NULL || ls_supervisor() != NULL) {
         return ls_ctl_format("%s", c->bootstrap_command != NULL

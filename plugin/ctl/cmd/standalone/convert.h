@@ -4,7 +4,6 @@
 
 #include "wsrep/base/error.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* Records that the stopped database is complete at this seqno. */

@@ -66,7 +66,7 @@ json_t *ls_ctl_arbitrator_overview(const char *dir, struct ls_error *err)
 {
     json_t *o = fetch(dir, err);
     struct ls_facts f = {.get = fact, .ctx = o, .node = ls_ctl_json_get(o, "seen_from")};
-    struct ls_problems p = {0};
+    struct ls_problems p = {};
 
     if (o == NULL) {
         return NULL;

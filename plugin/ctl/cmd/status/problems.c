@@ -101,7 +101,7 @@ static void check_cluster(struct ls_problems *p, const struct ls_ctl_cluster *c,
 json_t *ls_ctl_problems(const struct ls_ctl_cluster *c, const struct ls_ctl_node *witness,
                         const json_t *rows, json_t *const *row_of)
 {
-    struct ls_problems p = {0};
+    struct ls_problems p = {};
 
     LS_EACH_NODE (n, c) {
         struct ls_facts f = ls_ctl_facts(n);

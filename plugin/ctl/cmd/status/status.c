@@ -188,7 +188,7 @@ static const char *role_of(const json_t *row, const char *writer)
 
 static void print_nodes(const json_t *rows, const json_t *missing, const char *writer)
 {
-    struct columns c = {0};
+    struct columns c = {};
 
     note_columns(&c, rows);
     note_columns(&c, missing);
@@ -440,7 +440,7 @@ static void warn_of_local_disk(const struct ls_ctl_node *n)
 
 static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
 {
-    LS_AUTO_BY(ls_ctl_cluster_close) struct ls_ctl_cluster c = {0};
+    LS_AUTO_BY(ls_ctl_cluster_close) struct ls_ctl_cluster c = {};
 
     if (arbitrator != NULL) {
         return show_arbitrator(arbitrator);

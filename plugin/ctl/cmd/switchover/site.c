@@ -201,7 +201,7 @@ static bool would_vote(const struct switchover *s, const char *name)
 /* Of the site's nodes that we can log in to, none would take an application's writes. */
 static bool is_read_only(const struct switchover *s)
 {
-    LS_AUTO_BY(ls_ctl_cluster_close) struct ls_ctl_cluster c = {0};
+    LS_AUTO_BY(ls_ctl_cluster_close) struct ls_ctl_cluster c = {};
     size_t seen = 0, read_only = 0;
 
     (void)ls_ctl_cluster_open(&c);

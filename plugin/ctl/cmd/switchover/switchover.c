@@ -167,7 +167,7 @@ static int64_t hand_over_clients(struct ls_ctl_node *n, const struct ls_ctl_memb
 
 static enum ls_ctl_exit switch_to(struct ls_ctl_node *n, const char *wanted)
 {
-    LS_AUTO_MEMBERS all = {0};
+    LS_AUTO_MEMBERS all = {};
 
     await_undrained(n, wanted, &all);
     const struct ls_ctl_member *target = member_named(&all, wanted);

@@ -16,7 +16,7 @@ static const struct ls_lab_check basics = {"", "", "", .ends_cluster = true,
 /* For free(). */
 static char *joined(json_t *set, const char *separator)
 {
-    struct ls_ctl_buf b = {0};
+    struct ls_ctl_buf b = {};
 
     ls_ctl_buf_add(&b, "%s", "");
     for (void *at = json_object_iter(set); at != NULL; at = json_object_iter_next(set, at)) {

@@ -151,7 +151,7 @@ void ls_lab_check_triggers(struct ls_lab *l)
 {
     static const char why[] = "a trigger is broken";
     struct ls_lab_session *s = ls_lab_open(l, 1), *writers[LS_LAB_NODES + 1];
-    LS_AUTO_BUF struct ls_ctl_buf body = {0};
+    LS_AUTO_BUF struct ls_ctl_buf body = {};
 
     for (int i = 0; i < TRIGGER_TERMS; i++) {
         ls_ctl_buf_add(&body, ", @a = %d", i);
@@ -195,7 +195,7 @@ static int start_alter(struct ls_lab *l, const char *output)
                                         "ADD INDEX (n)",  "--no-defaults", "--method=online",
                                         "--user=root",    "--skip-ssl",    NULL};
     LS_AUTO char *path = ls_ctl_format("%s/%s", l->place.dir, output);
-    LS_AUTO_BY(ls_argv_free) struct ls_argv a = {0};
+    LS_AUTO_BY(ls_argv_free) struct ls_argv a = {};
     struct ls_error err;
     int pid = 0;
 

@@ -22,7 +22,7 @@ static bool ends_in_zeros(struct ls_lab *l, struct ls_lab_session *s, int fd)
                                                "information_schema.GLOBAL_STATUS WHERE "
                                                "VARIABLE_NAME = 'innodb_lsn_flushed'"),
                                   NULL, 10);
-    struct ls_error err = {0};
+    struct ls_error err = {};
     char tail[TAIL];
     uint64_t first = 0;
     size_t got = 0;
@@ -45,7 +45,7 @@ void ls_lab_check_redo(struct ls_lab *l)
     struct ls_lab_wait w = {.verdict = LS_LAB_FAILS,
                             .why = "old records follow the redo log's end"};
     struct ls_lab_session *s = ls_lab_open(l, 1);
-    struct ls_error err = {0};
+    struct ls_error err = {};
     int fd = -1;
 
     if (ls_file_open(ls_lab_do(s, "SELECT CONCAT(@@datadir, 'ib_logfile0')"), LS_FILE_READ, &fd,

@@ -139,7 +139,7 @@ static void configure(struct ls_lab *l, int node, const char *settings, uint64_t
                                 "wsrep-sst-auth=root:\n";
     const struct ls_lab_node *n = &l->nodes[node];
     const char *dir = l->place.dir;
-    LS_AUTO_BUF struct ls_ctl_buf b = {0};
+    LS_AUTO_BUF struct ls_ctl_buf b = {};
     struct ls_error err;
 
     ls_ctl_buf_add(&b, "[mariabackup]\nloose-skip-ssl\nloose-skip-ssl-verify-server-cert\n");
@@ -302,7 +302,7 @@ void ls_lab_await_synced(struct ls_lab *l, const char *why)
 static void make_seed(struct ls_lab *l, const char *settings, uint64_t name)
 {
     struct ls_lab_wait w = {.verdict = LS_LAB_FAILS, .why = "node1 does not stop"};
-    LS_AUTO_BY(ls_file_list_free) struct ls_file_list own = {0};
+    LS_AUTO_BY(ls_file_list_free) struct ls_file_list own = {};
 
     prepare(l, 1, "template", settings, name);
     ls_lab_launch(l, 1, "--wsrep-new-cluster");

@@ -88,7 +88,7 @@ static enum ls_rc make_dir(struct ls_place *p, struct ls_error *err)
 
 static enum ls_rc link_entries(const char *from, const char *to, struct ls_error *err)
 {
-    LS_AUTO_BY(ls_file_list_free) struct ls_file_list all = {0};
+    LS_AUTO_BY(ls_file_list_free) struct ls_file_list all = {};
     enum ls_rc rc = ls_tree_make_dir(to, LS_TREE_PRIVATE, err);
 
     rc = rc != LS_OK ? rc : ls_file_list_dir(from, "", "", &all, err);
@@ -190,7 +190,7 @@ enum ls_rc ls_place_start_server(const struct ls_place *p, struct ls_temp_server
                                  struct ls_error *err)
 {
     LS_AUTO char *path = ls_ctl_format("%s/%s", p->dir, output);
-    LS_AUTO_BY(ls_argv_free) struct ls_argv a = {0};
+    LS_AUTO_BY(ls_argv_free) struct ls_argv a = {};
     struct ls_child_plan plan = isolate(p, (const char *[]){p->server, NULL}, path, &a);
 
     return ls_temp_server_start(s, plan, option_file, (const char *[]){option, NULL}, err);
@@ -206,7 +206,7 @@ enum ls_rc ls_place_run(const struct ls_place *p, const char *const *command, co
                         struct ls_error *err)
 {
     LS_AUTO char *path = ls_ctl_format("%s/%s", p->dir, output);
-    LS_AUTO_BY(ls_argv_free) struct ls_argv a = {0};
+    LS_AUTO_BY(ls_argv_free) struct ls_argv a = {};
     struct ls_child_plan plan = isolate(p, command, path, &a);
     struct ls_wait wait = ls_wait_begin(PROGRAM_US, POLL_US);
     int pid = 0;
@@ -287,7 +287,7 @@ static enum ls_rc make_template(const struct ls_place *p, struct ls_error *err)
 {
     LS_AUTO char *script = find_below(
         p->dir, "base/bin/mariadb-install-db base/scripts/mariadb-install-db", ls_file_is_program);
-    LS_AUTO_BY(ls_argv_free) struct ls_argv a = {0};
+    LS_AUTO_BY(ls_argv_free) struct ls_argv a = {};
 
     if (script == NULL) {
         return ls_error_set(err, LS_E_INVAL,

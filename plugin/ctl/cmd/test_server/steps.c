@@ -100,7 +100,7 @@ static const char *value_of(const struct ls_lab_session *s)
 
 const char *ls_lab_do(struct ls_lab_session *s, const char *fmt, ...)
 {
-    LS_AUTO_BUF struct ls_ctl_buf text = {0};
+    LS_AUTO_BUF struct ls_ctl_buf text = {};
     va_list args;
 
     va_start(args, fmt);

@@ -54,7 +54,7 @@ static enum ls_ctl_exit check_options(void)
         return ls_ctl_fail(LS_CTL_USAGE, "--wait must be between 5s and 1h");
     }
     for (size_t i = 0; i < only.count; i++) {
-        LS_AUTO_BUF struct ls_ctl_buf names = {0};
+        LS_AUTO_BUF struct ls_ctl_buf names = {};
         const struct ls_lab_check *c = ls_lab_checks;
 
         for (; c->name != NULL && strcmp(c->name, only.items[i]) != 0; c++) {

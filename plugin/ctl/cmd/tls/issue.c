@@ -91,7 +91,7 @@ static bool is_host(const char *text)
 /* Printable UTF-8 that fits a common name. */
 static bool is_name(const char *text)
 {
-    LS_AUTO_BUF struct ls_ctl_buf safe = {0};
+    LS_AUTO_BUF struct ls_ctl_buf safe = {};
 
     ls_ctl_buf_safe(&safe, text, strlen(text));
     return safe.size > 0 && safe.size <= LS_X509_NAME_MAX &&
@@ -294,7 +294,7 @@ static enum ls_rc write_node(const struct batch *b, const struct node *n, struct
 
 static json_t *report_node(const struct node *n)
 {
-    struct ls_x509_info info = {0};
+    struct ls_x509_info info = {};
 
     ls_x509_describe(n->cert, &info, NULL);
     int64_t left = ls_ctl_tls_days_until(info.not_after_s + 60); /* it was signed a moment ago */
@@ -309,7 +309,7 @@ static json_t *report_node(const struct node *n)
 
 static void say_next_steps(const char *provider_options)
 {
-    LS_AUTO_BUF struct ls_ctl_buf target = {0};
+    LS_AUTO_BUF struct ls_ctl_buf target = {};
 
     ls_ctl_buf_shell(&target, install_dir);
     ls_ctl_blank_line();
@@ -363,7 +363,7 @@ static enum ls_ctl_exit write_all(const struct batch *b, bool with_ca)
 
 static enum ls_ctl_exit run(const struct ls_ctl_list *arguments, bool with_ca)
 {
-    struct batch b = {0};
+    struct batch b = {};
     enum ls_ctl_exit code = parse(arguments, &b);
 
     if (code == LS_CTL_OK) {

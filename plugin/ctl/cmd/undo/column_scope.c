@@ -67,7 +67,7 @@ static void add_tied(const struct ls_undo_table *t, bool *scope)
 void ls_undo_scope(const struct ls_undo_table *t, const struct ls_value *before,
                    const struct ls_value *after, bool keeps_stamps, bool *scope)
 {
-    bool changed[LS_UNDO_TRAITS] = {0};
+    bool changed[LS_UNDO_TRAITS] = {};
 
     for (size_t i = 0; i < t->column_count; i++) {
         scope[i] = t->traits[i] != LS_UNDO_GENERATED && !ls_values_equal(&before[i], &after[i]);

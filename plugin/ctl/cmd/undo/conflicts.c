@@ -18,7 +18,7 @@ enum ls_rc ls_undo_conflicts_open(struct ls_undo_plan *p, struct ls_error *err)
 static void name_row(struct ls_undo_plan *p, const struct ls_undo_conflict *c)
 {
     const struct ls_undo_table *t = c->table;
-    LS_AUTO_BUF struct ls_ctl_buf key = {0};
+    LS_AUTO_BUF struct ls_ctl_buf key = {};
     const struct ls_table_column *column;
 
     for (size_t i = 0; (column = ls_column_at(&t->columns, i)) != NULL; i++) {
@@ -50,7 +50,7 @@ static enum ls_rc list_row(struct ls_undo_conflicts *list, const struct ls_undo_
 
 bool ls_undo_conflicts_add(struct ls_undo_plan *p, const struct ls_undo_conflict *c)
 {
-    struct ls_error err = {0};
+    struct ls_error err = {};
 
     p->conflicts.count++;
     if (p->conflicts.path == NULL) {
@@ -69,7 +69,7 @@ bool ls_undo_conflicts_add(struct ls_undo_plan *p, const struct ls_undo_conflict
 void ls_undo_conflicts_close(struct ls_undo_plan *p, bool failed)
 {
     const struct ls_undo_conflicts *list = &p->conflicts;
-    struct ls_error err = {0};
+    struct ls_error err = {};
 
     if (list->path == NULL) {
         return;

@@ -58,7 +58,7 @@ static enum ls_rc count_change(void *ctx, const struct ls_change *change, struct
 enum ls_rc ls_undo_duplicates_count(struct ls_undo_plan *p, const struct ls_source *source,
                                     struct ls_schema *schema, struct ls_error *err)
 {
-    LS_AUTO_BY(ls_history_close) struct ls_history h = {0};
+    LS_AUTO_BY(ls_history_close) struct ls_history h = {};
     bool is_needed = false;
     enum ls_rc rc;
 

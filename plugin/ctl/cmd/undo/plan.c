@@ -23,7 +23,7 @@ struct reading {
 
 static LS_CTL_PRINTF(2, 0) void add_once(json_t *list, const char *fmt, va_list args)
 {
-    LS_AUTO_BUF struct ls_ctl_buf text = {0};
+    LS_AUTO_BUF struct ls_ctl_buf text = {};
 
     ls_ctl_buf_vadd(&text, fmt, args);
     json_auto_t *line = ls_ctl_json_text(text.text);
@@ -175,7 +175,7 @@ static enum ls_rc take_change(void *ctx, const struct ls_change *c, struct ls_er
     struct ls_piece names[2];
 
     if (c->event.type == LS_EVENT_QUERY && ls_tables_are_named(r->plan->patterns, &sql)) {
-        LS_AUTO_BUF struct ls_ctl_buf text = {0};
+        LS_AUTO_BUF struct ls_ctl_buf text = {};
         LS_AUTO char *advice = ls_undo_restore_advice(r->transaction, &sql);
 
         ls_words_add_excerpt(&text, &sql, EXCERPT_BYTES);
@@ -266,7 +266,7 @@ static void check_patterns(struct ls_undo_plan *p)
 enum ls_rc ls_undo_plan_read(struct ls_undo_plan *p, const struct ls_source *source,
                              struct ls_error *err)
 {
-    LS_AUTO_BY(ls_history_close) struct ls_history h = {0};
+    LS_AUTO_BY(ls_history_close) struct ls_history h = {};
     enum ls_rc rc = ls_history_open(&h, source->dir, source->key_file, err);
 
     p->transactions = json_array();

@@ -22,7 +22,7 @@ static void add_name(struct ls_ctl_buf *b, const char *name)
 /* table is NULL for the whole database. */
 static void add_option(struct naming *n, const char *db, const char *table)
 {
-    LS_AUTO_BUF struct ls_ctl_buf name = {0}, option = {0};
+    LS_AUTO_BUF struct ls_ctl_buf name = {}, option = {};
 
     add_name(&name, db);
     ls_ctl_buf_add(&name, table != NULL ? "." : ".*");

@@ -171,7 +171,7 @@ static void end_event(const struct reversal *r, struct statement *s, bool ends_s
 static void add_image(struct ls_ctl_buf *b, const struct ls_table_map *map,
                       const struct ls_value *values, const uint8_t *present)
 {
-    uint8_t nulls[BITMAP_BYTES] = {0};
+    uint8_t nulls[BITMAP_BYTES] = {};
     size_t count = 0;
 
     for (size_t i = 0; i < map->count; i++) {
@@ -197,7 +197,7 @@ static void add_inverse(const struct reversal *r, struct statement *s)
     const struct ls_undo_table *t = r->table;
     size_t images = r->rows.kind == LS_ROW_UPDATE ? 2 : 1, size = (r->map.count + 7) / 8;
     bool by_key = images == 2 && t->has[LS_UNDO_KEY] && !t->has[LS_UNDO_GENERATED];
-    uint8_t present[2][BITMAP_BYTES] = {0};
+    uint8_t present[2][BITMAP_BYTES] = {};
 
     for (size_t i = 0; i < r->map.count; i++) {
         bool finds =
@@ -241,8 +241,8 @@ static bool needs_comparison(const struct reversal *r, size_t count)
 /* All of these rows, or none. */
 static enum outcome try_rows(struct reversal *r, const struct row *rows, size_t count)
 {
-    LS_AUTO_BUF struct ls_ctl_buf where = {0};
-    struct statement s = {0};
+    LS_AUTO_BUF struct ls_ctl_buf where = {};
+    struct statement s = {};
     bool compares = needs_comparison(r, count);
 
     if (has_left_row(r, rows, count)) {
@@ -351,7 +351,7 @@ enum ls_rc ls_undo_reverse(struct ls_undo_plan *p, struct ls_ctl_node *n,
                            struct ls_ctl_node *reader, struct ls_error *err)
 {
     LS_AUTO struct reversal *r = ls_alloc(sizeof(*r));
-    LS_AUTO_BUF struct ls_ctl_buf record = {0};
+    LS_AUTO_BUF struct ls_ctl_buf record = {};
     int64_t done = 0, total = 0;
     enum ls_rc rc = LS_OK;
 

@@ -47,7 +47,7 @@ void ls_spool_close(struct ls_spool *s)
 static enum ls_rc crypt_record(const struct ls_spool *s, bool encrypt, struct ls_ctl_buf *record,
                                struct trailer *t, struct ls_error *err)
 {
-    uint8_t nonce[LS_CIPHER_NONCE_BYTES] = {0};
+    uint8_t nonce[LS_CIPHER_NONCE_BYTES] = {};
 
     memcpy(nonce, &s->size, sizeof(s->size));
     struct ls_cipher_run run =
@@ -71,7 +71,7 @@ enum ls_rc ls_spool_push(struct ls_spool *s, struct ls_ctl_buf *record, struct l
 
 enum ls_rc ls_spool_pop(struct ls_spool *s, struct ls_ctl_buf *record, struct ls_error *err)
 {
-    struct trailer t = {0};
+    struct trailer t = {};
     size_t got;
 
     s->size -= sizeof(t);

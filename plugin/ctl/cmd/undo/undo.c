@@ -147,7 +147,7 @@ static enum ls_ctl_exit commit(struct undo *u)
  * the commit. Closing the connection rolls back. */
 static enum ls_ctl_exit execute(struct undo *u)
 {
-    struct ls_error err = {0};
+    struct ls_error err = {};
 
     if (ls_undo_duplicates_count(&u->plan, &u->source, &u->schema, &err) != LS_OK) {
         return fail(&err);
@@ -191,7 +191,7 @@ static void explain_short_log(const struct ls_ctl_node *n)
 static enum ls_ctl_exit undo(struct undo *u)
 {
     struct ls_undo_plan *p = &u->plan;
-    struct ls_error err = {0};
+    struct ls_error err = {};
     enum ls_ctl_exit code;
 
     if (ls_source_is_bucket()) {

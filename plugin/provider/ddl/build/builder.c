@@ -68,7 +68,7 @@ static void await_news(struct ls_provider *p)
 
 /* ---- the builder's thread ---- */
 
-static _Thread_local struct ls_build_job *job;
+static thread_local struct ls_build_job *job;
 
 static void take_turn(int64_t seqno)
 {
@@ -123,7 +123,7 @@ static uint64_t backlog(void)
  * lock in the order. So it does not report that it is ready while a session would hold it up. */
 static int64_t park(struct ls_provider *p, struct ls_build *b)
 {
-    struct ls_build_holders holders = {0};
+    struct ls_build_holders holders = {};
 
     ls_builds_hold_up(p, b, ls_build_holders_block(&holders, b));
     ls_builds_report(p, b, LS_PART_READY);

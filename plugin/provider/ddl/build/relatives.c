@@ -79,5 +79,5 @@ bool ls_build_relatives_have(const struct ls_build_relatives *r, const struct ls
 void ls_build_relatives_free(struct ls_build_relatives *r)
 {
     free(r->names);
-    *r = (struct ls_build_relatives){0};
+    *r = (struct ls_build_relatives){};
 }

@@ -9,7 +9,6 @@
 #include "plugin/provider/mariadb/server/checks/refuse.h"
 #include "wsrep/api/wsrep_api.h"
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

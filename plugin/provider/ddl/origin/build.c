@@ -25,7 +25,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-static _Thread_local struct {
+static thread_local struct {
     struct ls_provider *provider;
     enum { ORDERED, LEAVING, RETURNING, RETREATING } phase;
     struct ls_buildable kind;
@@ -62,7 +62,7 @@ bool ls_origin_build_consider(struct ls_provider *p, const struct ls_local_toi *
 {
     struct ls_rewrite_query query;
 
-    own.kind = (struct ls_buildable){0};
+    own.kind = (struct ls_buildable){};
     if ((t->facts.command == LS_COMMAND_ALTER_TABLE || t->facts.command == LS_COMMAND_MAINTAIN) &&
         !t->is_private && ls_builds_table_of(t->run.note, &own.name) &&
         ls_rewrite_read(t->run.events.ptr, t->run.events.len, &query)) {
@@ -110,7 +110,7 @@ static void free_statement(struct ls_origin_build_statement *s)
     free(s->keys);
     free((void *)s->events.ptr);
     free((void *)s->note.ptr);
-    *s = (struct ls_origin_build_statement){0};
+    *s = (struct ls_origin_build_statement){};
 }
 
 /* ---- inside the statement ---- */

@@ -20,8 +20,8 @@
 #define WARNING_SIZE 512
 
 static const struct ls_complete_alter_cluster *cluster;
-static _Thread_local bool is_prepared, is_seeded;     /* the statement that comes next */
-static _Thread_local char sort_warning[WARNING_SIZE]; /* for that statement; "": none */
+static thread_local bool is_prepared, is_seeded;     /* the statement that comes next */
+static thread_local char sort_warning[WARNING_SIZE]; /* for that statement; "": none */
 
 /* Only a crash in a sort leaves that column behind. */
 static bool drop_sort_column(const struct ls_table_facts *t)
@@ -207,7 +207,7 @@ static bool alter_table(struct ls_parsed_alter *statement)
     const struct ls_sql_text text = ls_statement_session_text();
     struct ls_sql_text utf8 = text;
     char *copy = ls_nested_to_utf8(text.at, text.len, &utf8.len);
-    struct ls_table_facts t = {0};
+    struct ls_table_facts t = {};
     struct ls_table_name name;
 
     utf8.at = copy;

@@ -3,8 +3,6 @@
 #ifndef LS_PROVIDER_DDL_ORIGIN_CREATE_SELECT_H
 #define LS_PROVIDER_DDL_ORIGIN_CREATE_SELECT_H
 
-#include <stdbool.h>
-
 /* `refuses` returns true, with the client's error set, on a node that takes no writes. */
 void ls_create_select_watch(bool (*refuses)(void));
 

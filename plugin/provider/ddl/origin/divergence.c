@@ -157,7 +157,7 @@ static enum ls_unsafety examine_alter(const struct ls_sql_text *text, const stru
 {
     struct ls_sql_text utf8 = *text;
     char *copy = ls_nested_to_utf8(text->at, text->len, &utf8.len);
-    struct ls_table_facts t = {0};
+    struct ls_table_facts t = {};
     enum ls_unsafety result = LS_SAFE;
 
     utf8.at = copy;
@@ -224,7 +224,7 @@ static bool takes_varying_default(const struct ls_sql_text *text, const wsrep_ke
 static bool meets_stray_file(const struct ls_sql_text *text, const wsrep_key_t *key,
                              char file[NAME_MAX + 1])
 {
-    struct ls_table_name n = {0};
+    struct ls_table_name n = {};
 
     (void)ls_refuse_name_of(key, &n);
     return ls_statement_replaces_database(text->at, text->len) && ls_stray_file_find(n.db, file);
@@ -233,7 +233,7 @@ static bool meets_stray_file(const struct ls_sql_text *text, const wsrep_key_t *
 /* Whether a dump creates a table that it has just dropped. A refusal would leave none. */
 static bool reloads_table(const struct ls_sql_text *text, const wsrep_key_t *keys, size_t count)
 {
-    struct ls_table_name n = {0};
+    struct ls_table_name n = {};
 
     return count > 0 && ls_statement_parse(text).verb == LS_VERB_CREATE &&
            ls_server_skips_unique_checks() && ls_refuse_name_of(&keys[0], &n) &&

@@ -14,7 +14,7 @@
 
 #define ALTER_SIZE (4 * LS_TABLE_NAME_SIZE + 256)
 
-static _Thread_local struct {
+static thread_local struct {
     char alter[ALTER_SIZE]; /* empty: none is planned */
     struct ls_table_name table;
 } plan;
@@ -42,7 +42,7 @@ void ls_late_conversion_run(void)
     if (plan.alter[0] == '\0' || ls_public_session() != NULL) {
         return;
     }
-    const __typeof__(plan) due = plan;
+    const typeof(plan) due = plan;
 
     plan.alter[0] = '\0';
     if (ls_session_error() != 0 || !ls_frm_has_file(due.table.db, due.table.table, "frm")) {

@@ -7,8 +7,6 @@
 
 #include "plugin/sql/statement.h"
 
-#include <stdbool.h>
-
 /* Returns whether this thread's CREATE TABLE of `n` is such a one, and then plans the conversion.
  */
 bool ls_late_conversion_plan(const struct ls_statement *st, const struct ls_table_name *n);

@@ -23,7 +23,7 @@
 #define NO_HASH "not a hash"
 #define HIDDEN_TEXT "(a statement that may have a password)"
 
-static _Thread_local struct {
+static thread_local struct {
     struct ls_passwords found;           /* their accounts are in UTF-8 */
     void *events;                        /* NULL: they are the server's */
     struct ls_server_text shown, hidden; /* the text with hashes, and the session's meanwhile */

@@ -94,7 +94,7 @@ static void keep_last(void *last, const struct ls_object *o)
 static bool lacks_admin(struct ls_lexer s, wsrep_buf_t events)
 {
     char user[LS_SQL_LITERAL_SIZE], host[LS_SQL_LITERAL_SIZE], query[QUERY_SIZE];
-    struct ls_object admin = {0};
+    struct ls_object admin = {};
 
     if (!ls_lexer_seek(&s, "WITH ADMIN") ||
         ls_lexer_is(&s, "WITH ADMIN CURRENT_USER|WITH ADMIN CURRENT_ROLE")) {

@@ -5,8 +5,6 @@
 
 #include "wsrep/api/wsrep_api.h"
 
-#include <stdbool.h>
-
 /* Returns true, with the client's error set, if this thread's statement must not run. All earlier
  * seqnos must be applied. */
 bool ls_premises_refuse(const wsrep_key_t *keys, size_t count, wsrep_buf_t events);

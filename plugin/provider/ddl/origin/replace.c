@@ -27,7 +27,7 @@
 #define COURTESY_US 1500000
 #define POLL_US 2000
 
-static _Thread_local struct {
+static thread_local struct {
     bool noticed;        /* at later syncs the table is the new one */
     bool missed;         /* a statement before its replay has needed the old table */
     bool follows_events; /* of the audit interface */
@@ -56,7 +56,7 @@ static void describe(const struct ls_table_name *t, struct subject *out)
 static struct ls_definitions read_table(const struct ls_provider *p, const struct ls_table_name *t)
 {
     struct ls_definitions d = {.known = false};
-    struct subject s = {0};
+    struct subject s = {};
 
     if (t != NULL && t->table[0] != '\0') {
         describe(t, &s);
@@ -135,7 +135,7 @@ static enum ls_replace_action decide(struct ls_provider *p, const struct ls_repl
 static bool drop_on_all_nodes(struct ls_provider *p, struct ls_replacement *r, bool locked)
 {
     const struct ls_table_name *t = &r->name;
-    struct subject s = {0};
+    struct subject s = {};
     size_t size = 0;
     void *event = ls_query_event_drop_table(t, &size);
 

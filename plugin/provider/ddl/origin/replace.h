@@ -3,8 +3,6 @@
 #ifndef LS_PROVIDER_DDL_ORIGIN_REPLACE_H
 #define LS_PROVIDER_DDL_ORIGIN_REPLACE_H
 
-#include <stdbool.h>
-
 struct ls_provider;
 struct ls_table_name;
 struct ls_trx;

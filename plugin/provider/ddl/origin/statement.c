@@ -64,10 +64,10 @@ struct request {
 };
 
 /* The server calls start and end on one thread, with no other TOI statement between them. */
-static _Thread_local struct ls_local_toi local;
-static _Thread_local unsigned withdrawals; /* of that statement */
-static _Thread_local bool delays_pause;
-static _Thread_local unsigned long ordered_count;
+static thread_local struct ls_local_toi local;
+static thread_local unsigned withdrawals; /* of that statement */
+static thread_local bool delays_pause;
+static thread_local unsigned long ordered_count;
 
 unsigned long ls_toi_count_ordered(void)
 {
@@ -443,7 +443,7 @@ static void forget_local(struct ls_provider *p)
     ls_origin_passwords_end();
     free(local.note);
     free(local.shared_text);
-    local = (struct ls_local_toi){0};
+    local = (struct ls_local_toi){};
     withdrawals = 0;
     if (delays_pause) {
         delays_pause = false;
@@ -478,7 +478,7 @@ static wsrep_buf_t events_of(const struct request *r)
 /* The statement would fail on this node alone, which would then have to leave. */
 static bool refuses_for_files(struct ls_provider *p)
 {
-    struct ls_error err = {0};
+    struct ls_error err = {};
 
     if (!ls_retry_lacks_files(p, &local.run, &err)) {
         return false;

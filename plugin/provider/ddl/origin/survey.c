@@ -22,7 +22,7 @@
 /* The other nodes get this long after the origin has read its copy, and twice its time for that. */
 #define PATIENCE_US 10000000
 
-static _Thread_local struct {
+static thread_local struct {
     struct ls_survey question; /* its query is for free(); NULL: there is no survey */
     int64_t unwritten_upto;
     struct ls_survey_result result;

@@ -7,7 +7,6 @@
 
 #include "wsrep/api/wsrep_api.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 
 struct ls_provider;

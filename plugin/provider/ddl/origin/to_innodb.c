@@ -30,12 +30,12 @@
 #define WARNING_SIZE 512
 #define ALTER_SIZE (4 * LS_TABLE_NAME_SIZE + 256)
 
-static _Thread_local bool is_nested;
+static thread_local bool is_nested;
 /* The server forgets earlier warnings when a statement begins, and counts no later one. So the
  * nested statement gives this one. */
-static _Thread_local char warning[WARNING_SIZE];
+static thread_local char warning[WARNING_SIZE];
 /* A stored program's handler for warnings may end it, so such a statement gets a note instead. */
-static _Thread_local bool takes_note;
+static thread_local bool takes_note;
 
 static void give_warning(void)
 {

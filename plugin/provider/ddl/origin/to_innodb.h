@@ -6,8 +6,6 @@
 
 #include "plugin/sql/statement.h"
 
-#include <stdbool.h>
-
 /* Intercepts CREATE TABLE from now on. ls_statement_session_init() must have succeeded. */
 void ls_to_innodb_start(void);
 

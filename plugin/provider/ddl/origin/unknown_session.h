@@ -5,7 +5,6 @@
 
 #include "wsrep/api/wsrep_api.h"
 
-#include <stdbool.h>
 #include <stddef.h>
 
 /* For the statement of this thread's connection. True: the client's error is set. */

@@ -17,7 +17,7 @@
 #define REFUSED "Refused, and no node has changed. "
 #define REORDERS_MAX 10
 
-static _Thread_local struct {
+static thread_local struct {
     const wsrep_key_t *keys;
     size_t count;
     const wsrep_buf_t *events;
@@ -108,7 +108,7 @@ static bool refuses(struct ls_provider *p)
 bool ls_unsafe_refuses(struct ls_provider *p, const wsrep_key_t *keys, size_t count,
                        const wsrep_buf_t *events, bool *hold)
 {
-    statement = (__typeof__(statement)){.keys = keys, .count = count, .events = events};
+    statement = (typeof(statement)){.keys = keys, .count = count, .events = events};
     const enum ls_unsafety result = examine(p, ls_monitor_position(&p->apply_order), LS_PATIENT);
 
     *hold = result == LS_SAFE_NOW;

@@ -9,7 +9,6 @@
 
 #include "wsrep/api/wsrep_api.h"
 
-#include <stdbool.h>
 #include <stddef.h>
 
 struct ls_provider;

@@ -5,8 +5,6 @@
 
 #include "wsrep/api/wsrep_api.h"
 
-#include <stdbool.h>
-
 /* Whether the statement is of a kind that changes either a definition file or nothing. */
 bool ls_ddl_is_atomic(wsrep_buf_t events);
 

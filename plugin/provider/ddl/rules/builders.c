@@ -35,7 +35,7 @@ struct ls_builders_verdict ls_builders_judge(const struct ls_builders *all,
                                              const struct ls_uuid *origin, int64_t now_us)
 {
     const bool is_early = now_us - all->since_us < LS_BUILD_SILENCE_US;
-    struct ls_builders_verdict v = {0};
+    struct ls_builders_verdict v = {};
 
     for (size_t i = 0; i < members->count; i++) {
         const struct ls_member *m = &members->members[i];

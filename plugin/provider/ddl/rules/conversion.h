@@ -2,8 +2,6 @@
 #ifndef LS_PROVIDER_DDL_RULES_CONVERSION_H
 #define LS_PROVIDER_DDL_RULES_CONVERSION_H
 
-#include <stdbool.h>
-
 /* Whether this is one of the server's own schemas, whose tables are never converted. */
 bool ls_conversion_is_servers_schema(const char *db);
 

@@ -3,8 +3,6 @@
 #ifndef LS_PROVIDER_DDL_RULES_ERROR_CLASSES_H
 #define LS_PROVIDER_DDL_RULES_ERROR_CLASSES_H
 
-#include <stdbool.h>
-
 enum ls_refusal {
     LS_REFUSAL_NONE,    /* success, or an error that all equal nodes get */
     LS_REFUSAL_SESSION, /* by the session's locks or account: no applier gets this error */

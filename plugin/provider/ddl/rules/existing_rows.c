@@ -207,7 +207,7 @@ static void put(struct sql *s, const char *pattern, const char *name)
 
 static struct sql begin(const char *words, const struct ls_table_name *n)
 {
-    struct sql s = {0};
+    struct sql s = {};
 
     put(&s, words, NULL);
     put(&s, " %", n->db);
@@ -323,7 +323,7 @@ static void put_digest(struct sql *s, const struct ls_table_facts *t, const char
 struct ls_copies_question ls_existing_rows_question(const struct ls_table_facts *t,
                                                     const struct ls_needs *needs)
 {
-    struct sql s = {0};
+    struct sql s = {};
 
     put(&s, LS_EXISTING_ROWS_SETTINGS "SELECT CONCAT_WS(':', CONCAT_WS('/', COUNT(*)", NULL);
     if (needs->rows) {

@@ -65,7 +65,7 @@ struct ls_own_failure ls_outcomes_failure(const struct ls_outcomes *all, int64_t
             return all->own[i];
         }
     }
-    return (struct ls_own_failure){0};
+    return (struct ls_own_failure){};
 }
 
 void ls_outcomes_queue(struct ls_outcomes *all, const struct ls_outcome *o)

@@ -2,7 +2,6 @@
 #ifndef LS_PROVIDER_DDL_RULES_REPLACEMENT_H
 #define LS_PROVIDER_DDL_RULES_REPLACEMENT_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* How a local CREATE OR REPLACE TABLE ... SELECT has ended without a commit, whose table existed.

@@ -32,7 +32,7 @@ static void count_name(void *ctx, const char *schema, const char *table)
 
 bool ls_ddl_is_upkeep(wsrep_buf_t events, wsrep_buf_t note)
 {
-    struct names n = {0};
+    struct names n = {};
 
     return ls_summary_is(events.ptr, events.len, flushes_no_privileges) ||
            (ls_note_each(note.ptr, note.len, count_name, &n) && n.logs > 0 && n.others == 0);

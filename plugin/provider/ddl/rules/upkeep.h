@@ -5,8 +5,6 @@
 
 #include "wsrep/api/wsrep_api.h"
 
-#include <stdbool.h>
-
 /* Whether it is a FLUSH that loads no privileges, or DDL on the server's log tables alone. */
 bool ls_ddl_is_upkeep(wsrep_buf_t events, wsrep_buf_t note);
 

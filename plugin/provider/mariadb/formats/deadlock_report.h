@@ -6,7 +6,6 @@
 #include "plugin/provider/mariadb/formats/key_text.h"
 #include "plugin/sql/literals.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #define LS_ACCOUNT_SIZE 160

@@ -419,7 +419,7 @@ static bool read_index(struct ls_reader *r, const struct columns *columns, struc
     index->part_count = parts;
     index->labels_used = 0;
     for (size_t i = 0; ok && i < parts; i++) {
-        index->parts[i] = (struct ls_index_part){0};
+        index->parts[i] = (struct ls_index_part){};
         ok = read_part(r, columns, index, &index->parts[i]);
     }
     if (algorithm == LS_HA_KEY_ALG_RTREE || (flags & LS_HA_SPATIAL) != 0) {
@@ -566,11 +566,11 @@ static void note_automatic(const struct columns *columns, struct ls_frm *out)
 bool ls_frm_parse(const void *bytes, size_t size, unsigned index_number, struct ls_frm *out)
 {
     const uint8_t *header = bytes;
-    struct columns columns = {0};
+    struct columns columns = {};
     struct ls_index other;
     struct ls_reader r;
 
-    *out = (struct ls_frm){0};
+    *out = (struct ls_frm){};
     if (!read_head(bytes, size, &columns, &r, &out->index_count)) {
         return false;
     }
@@ -611,9 +611,9 @@ bool ls_frm_parse(const void *bytes, size_t size, unsigned index_number, struct 
 bool ls_frm_link(const void *bytes, size_t size, char *const *names, size_t count,
                  struct ls_fk_link *out)
 {
-    struct ls_link_parent parent = {0};
+    struct ls_link_parent parent = {};
     struct ls_link_columns referenced = {.count = count};
-    struct columns columns = {0};
+    struct columns columns = {};
     struct ls_index index;
     struct ls_reader r;
 
@@ -646,7 +646,7 @@ bool ls_frm_link(const void *bytes, size_t size, char *const *names, size_t coun
 bool ls_frm_columns(const void *bytes, size_t size, char *const *names, size_t count,
                     struct ls_index_part *out)
 {
-    struct columns columns = {0};
+    struct columns columns = {};
     struct ls_reader indexes;
     unsigned index_count;
     bool ok = read_head(bytes, size, &columns, &indexes, &index_count);
@@ -654,7 +654,7 @@ bool ls_frm_columns(const void *bytes, size_t size, char *const *names, size_t c
     for (size_t i = 0; ok && i < count; i++) {
         const size_t number = find_column(&columns, names[i]);
 
-        out[i] = (struct ls_index_part){0};
+        out[i] = (struct ls_index_part){};
         ok = number != 0;
         if (ok) {
             describe_column(&columns, number, &out[i]);
@@ -726,13 +726,13 @@ bool ls_frm_all_values(const void *bytes, size_t size, ls_frm_value_test *test)
     struct ls_reader indexes, header = reader_at(bytes, size, INDEXES_SIZE_AT);
     const struct ls_reader row =
         reader_at(bytes, size, size_at(bytes, size, INDEXES_AT) + ls_get_u32(&header));
-    struct columns columns = {0};
+    struct columns columns = {};
     unsigned index_count;
     bool ok = read_head(bytes, size, &columns, &indexes, &index_count);
 
     for (size_t i = 0; ok && i < columns.count; i++) {
         const uint8_t *column = columns.bytes + i * COLUMN_SIZE;
-        struct ls_index_part part = {0};
+        struct ls_index_part part = {};
 
         describe_column(&columns, i + 1, &part);
         if (part.type == LS_TYPE_ENUM || part.type == LS_TYPE_SET) {

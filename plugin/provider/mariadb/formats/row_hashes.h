@@ -8,7 +8,6 @@
 
 #include "wsrep/base/hash.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #define LS_ROW_HASH_SIZE 8

@@ -108,7 +108,7 @@ static bool creates_no_table(const struct ls_variable *v, const char *value)
 void *ls_settings_encode(const struct ls_variables *all, const struct ls_variable_values *values,
                          unsigned kinds, size_t most, size_t *size)
 {
-    struct ls_edit record = {0};
+    struct ls_edit record = {};
 
     ls_edit_append(&record, &(char){(char)kinds}, 1);
     for (size_t i = 0; i < all->count; i++) {

@@ -11,8 +11,6 @@
 #include "plugin/sql/edit.h"
 #include "wsrep/base/hash.h"
 
-#include <stdbool.h>
-
 /* The first format whose appliers all read a record. */
 #define LS_FORMAT_SETTINGS 10
 

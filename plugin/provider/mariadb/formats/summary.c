@@ -186,7 +186,7 @@ static bool read_events(const void *events, size_t size, struct tally *tally,
                         struct ls_query *query)
 {
     struct ls_reader r = ls_reader_init(events, size);
-    struct ls_binlog_event e, last = {0};
+    struct ls_binlog_event e, last = {};
 
     for (size_t n = 0; n < EVENTS_MAX && ls_events_next(&r, &e); n++) {
         const char *verb = verb_of(e.type);
@@ -209,7 +209,7 @@ static bool read_events(const void *events, size_t size, struct tally *tally,
 void ls_summary_of(const void *events, size_t size, char out[LS_SUMMARY_SIZE])
 {
     struct line line = {.text = out};
-    struct tally tally = {0};
+    struct tally tally = {};
     struct ls_query query;
 
     out[0] = '\0';
@@ -250,10 +250,10 @@ static void take_statement(const struct ls_query *q, struct ls_subject *out)
 
 void ls_subject_of(const void *events, size_t size, struct ls_subject *out)
 {
-    struct tally tally = {0};
+    struct tally tally = {};
     struct ls_query query;
 
-    *out = (struct ls_subject){0};
+    *out = (struct ls_subject){};
     if (read_events(events, size, &tally, &query)) {
         take_statement(&query, out);
         free(query.inflated);
@@ -268,7 +268,7 @@ bool ls_summary_statement(const void *events, size_t size, struct ls_query *quer
                           struct ls_query_session *session)
 {
     struct ls_reader r = ls_reader_init(events, size);
-    struct ls_binlog_event e, last = {0};
+    struct ls_binlog_event e, last = {};
 
     while (ls_events_next(&r, &e)) {
         last = e;
@@ -285,7 +285,7 @@ bool ls_summary_is(const void *events, size_t size, bool (*matches)(const char *
 {
     struct ls_reader r = ls_reader_init(events, size);
     struct ls_binlog_event e;
-    struct ls_query q = {0};
+    struct ls_query q = {};
     bool found = false;
 
     while (!found && ls_events_next(&r, &e)) {

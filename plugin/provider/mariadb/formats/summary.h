@@ -2,7 +2,6 @@
 #ifndef LS_PROVIDER_MARIADB_FORMATS_SUMMARY_H
 #define LS_PROVIDER_MARIADB_FORMATS_SUMMARY_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 struct ls_query;

@@ -3,8 +3,6 @@
 
 #include "plugin/provider/mariadb/server/abi/structs.h"
 
-#include <stdbool.h>
-
 #define LAST_OF_BMP 0xffffU
 #define LAST_OF_UNICODE 0x10ffffU
 #define LAST_SEARCHED 0x1ffffU /* the emoji are the last with weights of their own */

@@ -2,8 +2,6 @@
 #ifndef LS_PROVIDER_MARIADB_HOOKS_ALTER_TABLE_H
 #define LS_PROVIDER_MARIADB_HOOKS_ALTER_TABLE_H
 
-#include <stdbool.h>
-
 /* For hooks.c. */
 bool ls_hook_alter_table(void);
 

@@ -25,7 +25,7 @@ static struct ls_binlog_calls calls;
 static atomic_bool is_watched, offsets_xids;
 static _Atomic size_t xid_place; /* in a connection; 0: not found yet */
 
-static _Thread_local struct {
+static thread_local struct {
     uint64_t seqno;
     enum ls_binlog_way way;
     bool has_xid;
@@ -33,7 +33,7 @@ static _Thread_local struct {
     bool omitted; /* by ls_binlog_omit() */
 } commit;
 
-static _Thread_local struct {
+static thread_local struct {
     bool set;
     uint32_t domain;
 } hidden;
@@ -76,7 +76,7 @@ void ls_binlog_before_prepare(void)
 {
     const size_t head = offsetof(struct ls_server_xid, data), size = head + LS_MYSQL_XID_GTRID_LEN;
     char *connection = atomic_load(&offsets_xids) ? ls_server_connection() : NULL;
-    struct ls_server_xid xid = {0};
+    struct ls_server_xid xid = {};
     const uint64_t number = connection != NULL ? read_xid(connection, &xid) : 0;
     const uint64_t changed = number + LS_BINLOG_OFFSET;
 

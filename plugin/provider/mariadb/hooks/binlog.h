@@ -9,7 +9,6 @@
 #ifndef LS_PROVIDER_MARIADB_HOOKS_BINLOG_H
 #define LS_PROVIDER_MARIADB_HOOKS_BINLOG_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 enum ls_binlog_way {

@@ -2,8 +2,6 @@
 #ifndef LS_PROVIDER_MARIADB_HOOKS_CREATE_TABLE_H
 #define LS_PROVIDER_MARIADB_HOOKS_CREATE_TABLE_H
 
-#include <stdbool.h>
-
 /* Installs the hook, for hooks.c. Returns false if this server lacks something. */
 bool ls_hook_create_table(void);
 

@@ -2,8 +2,6 @@
 #ifndef LS_PROVIDER_MARIADB_HOOKS_ERROR_HANDLER_H
 #define LS_PROVIDER_MARIADB_HOOKS_ERROR_HANDLER_H
 
-#include <stdbool.h>
-
 /* For hooks.c. It may be repeated. */
 bool ls_hook_error_handler(void);
 

@@ -22,8 +22,8 @@ static bool (*usual)(void *job, void *thd, void *table);
 static const struct ls_job_gate *_Atomic gate;
 static atomic_bool is_hooked;
 
-static _Thread_local void *const *context_functions;
-static _Thread_local void *context_copy[LS_VTABLE_HEAD + LS_CONTEXT_SLOTS];
+static thread_local void *const *context_functions;
+static thread_local void *context_copy[LS_VTABLE_HEAD + LS_CONTEXT_SLOTS];
 
 static bool lies_in(const struct ls_server_block *b, const struct ls_server_text *text)
 {
@@ -98,7 +98,7 @@ bool ls_hook_event_job(void)
         s->report_error == NULL || !ls_own_session_known() || !ls_statement_session_init()) {
         return false;
     }
-    usual = (bool (*)(void *, void *, void *)) * slot;
+    usual = (bool (*)(void *, void *, void *))*slot;
     atomic_store(&is_hooked, ls_slot_replace((void *)slot, (ls_slot_function *)load_job));
     return atomic_load(&is_hooked);
 }

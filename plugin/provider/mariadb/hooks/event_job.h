@@ -3,8 +3,6 @@
 #ifndef LS_PROVIDER_MARIADB_HOOKS_EVENT_JOB_H
 #define LS_PROVIDER_MARIADB_HOOKS_EVENT_JOB_H
 
-#include <stdbool.h>
-
 /* Installs the hook, for hooks.c. Returns false if this server lacks something. */
 bool ls_hook_event_job(void);
 /* Whether the hook is installed. */

@@ -45,7 +45,7 @@ static struct limit {
 
 #define LIMIT_COUNT (sizeof(limits) / sizeof(limits[0]))
 
-static _Thread_local struct {
+static thread_local struct {
     struct {
         volatile unsigned long *at, value;
     } words[LIMIT_COUNT + 2];

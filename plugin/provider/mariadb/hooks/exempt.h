@@ -4,7 +4,6 @@
 #ifndef LS_PROVIDER_MARIADB_HOOKS_EXEMPT_H
 #define LS_PROVIDER_MARIADB_HOOKS_EXEMPT_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 struct ls_innodb;

@@ -7,8 +7,8 @@
 #include "plugin/provider/mariadb/server/session/session.h"
 #include "plugin/provider/mariadb/server/session/statement_session.h"
 
-static _Thread_local unsigned depth;
-static _Thread_local bool has_other_rows;
+static thread_local unsigned depth;
+static thread_local bool has_other_rows;
 
 void ls_failed_creation_begin(void)
 {

@@ -26,7 +26,7 @@ static void *has_lost_ctx;
 
 /* The connection whose running statement has set a savepoint after a row. A statement stays on its
  * thread, but stores its fragments there through another connection. */
-static _Thread_local void *connection_with_savepoint;
+static thread_local void *connection_with_savepoint;
 
 static int set_savepoint(uintptr_t a, uintptr_t b, uintptr_t c)
 {

@@ -10,7 +10,6 @@
 #ifndef LS_PROVIDER_MARIADB_HOOKS_FAILED_STATEMENT_H
 #define LS_PROVIDER_MARIADB_HOOKS_FAILED_STATEMENT_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* Whether the transaction with this id, on this thread's connection, has sent rows that the server

@@ -36,13 +36,13 @@ static int (*usual_update)(void *handler, const uint8_t *before, const uint8_t *
 
 static ls_mutex history_lock = LS_MUTEX_STATIC; /* no other lock is taken inside it */
 static struct ls_id_history history;
-static _Thread_local struct ls_id_tables applied_to; /* by this applier's present write-set */
+static thread_local struct ls_id_tables applied_to; /* by this applier's present write-set */
 static atomic_bool is_switch_on;
 static _Atomic int64_t last_generated_s;
 
 /* The last row of this thread, if it had a generated id and another duplicate. REPLACE writes it
  * again, and the id then counts as given. */
-static _Thread_local struct attempt {
+static thread_local struct attempt {
     const void *handler;
     uint64_t trx_id, id;
 } failed;

@@ -9,7 +9,6 @@
 #include "certification/order/id_rule.h"
 #include "wsrep/base/hash.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* Installs the hook on InnoDB's inserts and updates, for hooks.c. Returns false if it cannot. */

@@ -22,7 +22,7 @@ ls_slot_function **ls_handler_table_of(void *engine);
 
 /* Saves a slot's function in `usual`, and replaces it. */
 #define LS_HANDLER_WRAP(slot, usual, function)                                                     \
-    ((usual) = (__typeof__(usual))*(slot),                                                         \
+    ((usual) = (typeof(usual))*(slot),                                                             \
      ls_slot_replace((void *)(slot), (ls_slot_function *)(function)))
 
 #endif

@@ -132,7 +132,7 @@ void ls_id_steps_set_place(unsigned place, unsigned count)
 
 void ls_id_steps_note_applied(const struct ls_piece name[2])
 {
-    static _Thread_local struct {
+    static thread_local struct {
         const void *name; /* in the table's share */
         int64_t at_us;
     } last;

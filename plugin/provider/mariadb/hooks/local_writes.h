@@ -3,8 +3,6 @@
 #ifndef LS_PROVIDER_MARIADB_HOOKS_LOCAL_WRITES_H
 #define LS_PROVIDER_MARIADB_HOOKS_LOCAL_WRITES_H
 
-#include <stdbool.h>
-
 bool ls_hook_local_writes(void);
 
 /* Sets the function that says whether the cluster refuses such rows now. Any thread calls it. */

@@ -6,8 +6,6 @@
 #ifndef LS_PROVIDER_MARIADB_HOOKS_LOCK_PRIORITY_H
 #define LS_PROVIDER_MARIADB_HOOKS_LOCK_PRIORITY_H
 
-#include <stdbool.h>
-
 /* For hooks.c. */
 bool ls_hook_lock_priority(void);
 /* This connection wins its deadlocks from now on; NULL: none does. TOI statements run one at a

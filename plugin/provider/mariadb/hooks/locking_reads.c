@@ -66,7 +66,7 @@ struct pending {
     uint64_t row_hash, moment;
 };
 
-static _Thread_local struct {
+static thread_local struct {
     unsigned count, pending_count;
     bool is_reading; /* InnoDB calls some of these functions from others */
     struct table tables[TABLES_MAX];
@@ -143,7 +143,7 @@ static void forget_others(uint64_t trx_id)
 static bool describe(struct table *t)
 {
     struct ls_piece *name = t->row.table;
-    struct ls_table_traits traits = {0};
+    struct ls_table_traits traits = {};
     struct ls_key_shape shape;
 
     if (t->kind != UNDESCRIBED) {
@@ -453,7 +453,7 @@ bool ls_hook_locking_reads(void)
         !find_position_word()) {
         return false;
     }
-    usual.position = (__typeof__(usual.position))scans[LS_TO_POSITION];
+    usual.position = (typeof(usual.position))scans[LS_TO_POSITION];
     /* The slots that list a table come last. */
     return wrap_reads(scans) && LS_HANDLER_WRAP(writes + LS_TO_UPDATE, usual.update, update) &&
            LS_HANDLER_WRAP(writes + LS_TO_DELETE, usual.remove, remove_row) &&

@@ -3,8 +3,6 @@
 #ifndef LS_PROVIDER_MARIADB_HOOKS_LOCKING_READS_H
 #define LS_PROVIDER_MARIADB_HOOKS_LOCKING_READS_H
 
-#include <stdbool.h>
-
 /* Installs the hook on InnoDB's handler, for hooks.c. Returns false if it cannot. */
 bool ls_hook_locking_reads(void);
 

@@ -50,11 +50,11 @@ static struct {
 
 static const struct ls_named_lock_calls *_Atomic calls;
 static void *context;
-static _Thread_local bool releases_single;
+static thread_local bool releases_single;
 
 /* Identifies a statement. Two statements may have equal values, but those of one statement never
  * change. */
-static _Thread_local struct statement {
+static thread_local struct statement {
     unsigned long connection;
     int64_t seconds;
     uint32_t microseconds;
@@ -97,7 +97,7 @@ static struct item stand_in(struct ls_server_string *text, double number)
 static long long call_server(enum function f, struct ls_server_string *name, void *timeout,
                              bool *is_null)
 {
-    struct item first = stand_in(name, 0), item = {0};
+    struct item first = stand_in(name, 0), item = {};
     void *args[] = {&first, timeout};
 
     item.words[layout.args_word] = (void *)args;
@@ -257,7 +257,7 @@ static void settle(const char *name, void *lock)
 static enum ls_named_result acquire(const char *name, bool has_it, double *timeout_s, void **lock)
 {
     static const struct ls_server_stage waiting = {.name = "User lock"};
-    struct ls_server_stage before = {0};
+    struct ls_server_stage before = {};
 
     ls_symbols.swap_stage(NULL, &waiting, &before, __func__, __FILE__, __LINE__);
     const enum ls_named_result result = calls->acquire(context, name, has_it, timeout_s, lock);
@@ -446,7 +446,7 @@ static size_t slot_of(const void *table, ls_slot_function *function)
 /* Each word of the item leads to arguments of its own, which have no name. */
 static bool find_arguments(enum function f)
 {
-    struct item *probes = ls_alloc_array(LS_LOCK_ITEM_WORDS_MAX, sizeof(*probes)), item = {0};
+    struct item *probes = ls_alloc_array(LS_LOCK_ITEM_WORDS_MAX, sizeof(*probes)), item = {};
     void *args[LS_LOCK_ITEM_WORDS_MAX][2];
     size_t used = 0;
 
@@ -471,7 +471,7 @@ static bool find_arguments(enum function f)
 /* IS_USED_LOCK(NULL) changes only that byte. */
 static bool find_null_flag(void)
 {
-    struct item first = stand_in(NULL, 0), item = {0};
+    struct item first = stand_in(NULL, 0), item = {};
     void *args[] = {&first};
     size_t changed = 0;
 

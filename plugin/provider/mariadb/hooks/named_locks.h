@@ -8,7 +8,6 @@
 #ifndef LS_PROVIDER_MARIADB_HOOKS_NAMED_LOCKS_H
 #define LS_PROVIDER_MARIADB_HOOKS_NAMED_LOCKS_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 enum ls_named_result {

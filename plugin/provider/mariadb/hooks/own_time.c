@@ -12,7 +12,7 @@
 #define ASSIGNMENT_WORDS_MAX 32
 
 /* The statement that this thread has last given a time, and that time. */
-static _Thread_local struct {
+static thread_local struct {
     const void *statement;
     int64_t seconds;
     uint32_t microseconds;

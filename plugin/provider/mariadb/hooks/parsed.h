@@ -5,8 +5,6 @@
 #include "plugin/provider/mariadb/server/abi/structs.h"
 #include "plugin/server/constants.h"
 
-#include <stdbool.h>
-
 /* Returns the LEX of this thread's connection, or NULL if the layout is unknown. */
 struct ls_parsed *ls_parsed_find(void *connection);
 

@@ -50,7 +50,7 @@ bool ls_hook_read_lock(void)
         ls_slot_find_exported((const void *)ls_symbols.ticket_table, ls_symbols.delete_ticket);
 
     if (slot != NULL) {
-        usual = (void (*)(void *)) * slot;
+        usual = (void (*)(void *))*slot;
         is_installed = ls_slot_replace((void *)slot, (ls_slot_function *)delete_ticket);
     }
     return is_installed;

@@ -5,8 +5,6 @@
 #ifndef LS_PROVIDER_MARIADB_HOOKS_READ_LOCK_H
 #define LS_PROVIDER_MARIADB_HOOKS_READ_LOCK_H
 
-#include <stdbool.h>
-
 /* Installs the hook on the end of each metadata lock, for hooks.c. Returns false if it cannot. */
 bool ls_hook_read_lock(void);
 /* Has fn called on the thread of each such session, before its statement ends. NULL ends that for

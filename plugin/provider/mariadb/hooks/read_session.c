@@ -30,7 +30,7 @@ static const void *sync_wait, *dirty_reads;
 static atomic_bool sees_locks;
 
 /* The LOCK TABLES on this thread. */
-static _Thread_local struct {
+static thread_local struct {
     const void *connection;
     enum {
         UNCHECKED,
@@ -42,12 +42,12 @@ static _Thread_local struct {
 } locking;
 
 /* The last SELECT on this thread has not waited, because of the tables that it names. */
-static _Thread_local bool is_exempt;
+static thread_local bool is_exempt;
 /* The statement that is taking its tables on this thread has been checked at an earlier one. */
-static _Thread_local bool is_checked;
+static thread_local bool is_checked;
 /* The connection whose write on this thread has ended its wait, because an applier needs its locks.
  */
-static _Thread_local const void *blocker;
+static thread_local const void *blocker;
 
 static const void *find_variable(const char *name)
 {

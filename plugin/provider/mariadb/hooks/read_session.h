@@ -7,8 +7,6 @@
 #ifndef LS_PROVIDER_MARIADB_HOOKS_READ_SESSION_H
 #define LS_PROVIDER_MARIADB_HOOKS_READ_SESSION_H
 
-#include <stdbool.h>
-
 /* Whether the statement is a SELECT that names no stored function, and tables of
  * information_schema, performance_schema and sys at most. False if its session has asked for the
  * wait, by another value than the global one or by that for SHOW: programs use SELECT 1 to catch

@@ -13,8 +13,6 @@
 #ifndef LS_PROVIDER_MARIADB_HOOKS_REDO_WRITE_H
 #define LS_PROVIDER_MARIADB_HOOKS_REDO_WRITE_H
 
-#include <stdbool.h>
-
 /* Allows hooks.c to install the hook. It writes into InnoDB's memory, so it stays out unless this
  * is called first. */
 void ls_redo_write_permit(void);

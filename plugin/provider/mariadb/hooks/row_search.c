@@ -43,7 +43,7 @@ static struct {
     int (*next_of_partitions)(void *handler, void *row);
 } usual;
 
-static _Thread_local struct {
+static thread_local struct {
     const void *handler; /* whose cursor a search has placed; NULL: none */
     enum { NEAR_AHEAD, NEAR_BEHIND, FAR_AHEAD, FROM_START } leg;
     int64_t position, last_hit, furthest; /* in rows from the table's start */
@@ -52,9 +52,9 @@ static _Thread_local struct {
     bool has_turned;                      /* at this radius */
 } search;
 
-static _Thread_local enum { UNCHECKED, ALONE, BESIDE_STREAM } company;
+static thread_local enum { UNCHECKED, ALONE, BESIDE_STREAM } company;
 
-static _Thread_local struct {
+static thread_local struct {
     const void *handler; /* of the partitioned table that is searched; NULL: none */
     bool is_calling;     /* it calls the handler of a partition */
     bool skips, has_skipped;
@@ -64,7 +64,7 @@ static _Thread_local struct {
 static bool is_row_search(void)
 {
     void *connection = ls_server_connection();
-    struct ls_server_stage stage = {0};
+    struct ls_server_stage stage = {};
 
     if (connection == NULL || !ls_symbols.has_priority(connection, 0)) {
         return false;
@@ -109,7 +109,7 @@ static bool writes_alone(void)
 
 static void begin_search(const void *handler)
 {
-    search = (__typeof__(search)){.handler = handler, .leg = FROM_START, .reach = NEAR_ROWS};
+    search = (typeof(search)){.handler = handler, .leg = FROM_START, .reach = NEAR_ROWS};
 }
 
 /* The rows of two sessions that alternated lie alternately ahead and behind. So the search begins
@@ -233,7 +233,7 @@ static int open_partitions(void *handler, bool resumes)
     } else {
         search.handler = NULL;
     }
-    partitions = (__typeof__(partitions)){.handler = handler, .is_calling = true, .skips = resumes};
+    partitions = (typeof(partitions)){.handler = handler, .is_calling = true, .skips = resumes};
     const int rc = usual.init_partitions(handler, true);
     partitions.is_calling = false;
     return rc;
@@ -327,7 +327,7 @@ bool ls_hook_row_search(void)
         scans[LS_TO_RANGE] != ls_symbols.read_range) {
         return false;
     }
-    usual.previous = (__typeof__(usual.previous))scans[LS_TO_PREVIOUS];
+    usual.previous = (typeof(usual.previous))scans[LS_TO_PREVIOUS];
     if (!LS_HANDLER_WRAP(writes + LS_TO_LOCK, usual.lock, lock)) {
         return false;
     }

@@ -3,8 +3,6 @@
 #ifndef LS_PROVIDER_MARIADB_HOOKS_ROW_SEARCH_H
 #define LS_PROVIDER_MARIADB_HOOKS_ROW_SEARCH_H
 
-#include <stdbool.h>
-
 /* Installs the hook, for hooks.c. Returns false if this server lacks something. */
 bool ls_hook_row_search(void);
 

@@ -3,8 +3,6 @@
 #ifndef LS_PROVIDER_MARIADB_HOOKS_SEQUENCE_DDL_H
 #define LS_PROVIDER_MARIADB_HOOKS_SEQUENCE_DDL_H
 
-#include <stdbool.h>
-
 /* Installs the hook, for hooks.c. Returns false if this server lacks something. */
 bool ls_hook_sequence_ddl(void);
 

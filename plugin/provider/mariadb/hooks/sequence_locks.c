@@ -14,7 +14,7 @@
 #include <string.h>
 
 static atomic_uint seen_ends;
-static _Thread_local char *turned_off;
+static thread_local char *turned_off;
 
 void ls_sequence_locks_see(enum ls_sequence_lock_end end)
 {

@@ -26,9 +26,9 @@ static ls_sequence_function *usual_next, *usual_set;
 static const struct ls_sequence_handlers *_Atomic intercepting;
 static atomic_bool has_been_on, has_common_step;
 static atomic_uint local_calls;
-static _Thread_local bool is_evaluating;
+static thread_local bool is_evaluating;
 
-static _Thread_local struct {
+static thread_local struct {
     ls_sequence_handler *fn;
     void *ctx;
 } visitor;

@@ -3,7 +3,6 @@
 #ifndef LS_PROVIDER_MARIADB_HOOKS_SLOTS_H
 #define LS_PROVIDER_MARIADB_HOOKS_SLOTS_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 /* Stands for a function of any type. */

@@ -24,7 +24,7 @@ typedef void *new_handler(void *engine, void *share, void *memory);
 
 static void *blackhole[LS_HANDLERTON_WORDS_MAX]; /* a handlerton that the server does not know */
 static new_handler *new_blackhole;
-static _Thread_local bool refuses, has_refused;
+static thread_local bool refuses, has_refused;
 
 /* The server takes NULL for a lack of memory, and fails the statement. */
 static void *new_stand_in(void *engine, void *share, void *memory)

@@ -9,8 +9,6 @@
 
 #include "wsrep/base/error.h"
 
-#include <stdbool.h>
-
 /* Gives each such engine the functions of BLACKHOLE. Without patches it only checks that there is
  * no such engine. Call it while no statement runs: before the first one, and after each, which may
  * have installed an engine. After an error, no further statement may run. */

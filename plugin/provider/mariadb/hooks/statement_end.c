@@ -18,7 +18,7 @@ static const char program_ended[] = "The open transaction was committed, but a c
                                     "the stored program there. Its rest has not run";
 
 /* The last transaction of this thread that had to be replayed. */
-static _Thread_local struct {
+static thread_local struct {
     void *connection;
     uint64_t trx_id;
     const char *error; /* NULL: OK is the right answer */

@@ -10,8 +10,6 @@
 #ifndef LS_PROVIDER_MARIADB_HOOKS_STATEMENT_END_H
 #define LS_PROVIDER_MARIADB_HOOKS_STATEMENT_END_H
 
-#include <stdbool.h>
-
 /* Remembers whether a replay is due that leaves this thread's statement unfinished. The hook calls
  * it before InnoDB rolls back, when the server still shows that statement and its transaction. */
 void ls_statement_end_note_rollback(void);

@@ -16,8 +16,8 @@ typedef int store_call(void *engine, const struct ls_server_xid *xid);
 
 static store_call *usual;
 static atomic_bool hooked, proven;
-static _Thread_local bool discards;
-static _Thread_local bool (*decides)(void);
+static thread_local bool discards;
+static thread_local bool (*decides)(void);
 
 static int store(void *engine, const struct ls_server_xid *xid)
 {

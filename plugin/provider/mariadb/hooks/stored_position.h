@@ -4,8 +4,6 @@
 #ifndef LS_PROVIDER_MARIADB_HOOKS_STORED_POSITION_H
 #define LS_PROVIDER_MARIADB_HOOKS_STORED_POSITION_H
 
-#include <stdbool.h>
-
 /* For hooks.c. */
 bool ls_hook_stored_position(void);
 bool ls_stored_position_is_hooked(void);

@@ -2,8 +2,6 @@
 #ifndef LS_PROVIDER_MARIADB_HOOKS_SYNC_CALLBACK_H
 #define LS_PROVIDER_MARIADB_HOOKS_SYNC_CALLBACK_H
 
-#include <stdbool.h>
-
 /* For hooks.c. It may be repeated. */
 bool ls_hook_sync_callback(void);
 

@@ -29,7 +29,7 @@ static struct {
 
 static atomic_bool hooked;
 
-static _Thread_local struct {
+static thread_local struct {
     enum { UNWATCHED, WATCHED, BEGUN, WORKING, CATCHING_UP, REFUSED } phase;
     const struct ls_table_build_calls *calls;
     const char *db, *table;
@@ -245,7 +245,7 @@ bool ls_table_build_is_hooked(void)
 void ls_table_build_watch(const struct ls_table_build_calls *calls, const char *db,
                           const char *table)
 {
-    own = (__typeof__(own)){.phase = WATCHED, .calls = calls, .db = db, .table = table};
+    own = (typeof(own)){.phase = WATCHED, .calls = calls, .db = db, .table = table};
 }
 
 void ls_table_build_unwatch(void)

@@ -3,7 +3,6 @@
 #ifndef LS_PROVIDER_MARIADB_HOOKS_TABLE_BUILD_H
 #define LS_PROVIDER_MARIADB_HOOKS_TABLE_BUILD_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 enum ls_build_way {

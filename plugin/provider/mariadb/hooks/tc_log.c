@@ -16,7 +16,7 @@ static atomic_bool is_hooked;
 
 /* The transaction whose prepare this thread has left out last. A BF abort can end it before it
  * reaches tc.log, so it is known by its id. */
-static _Thread_local struct {
+static thread_local struct {
     const void *connection;
     unsigned long long id;
 } unprepared;

@@ -6,7 +6,6 @@
 #ifndef LS_PROVIDER_MARIADB_HOOKS_TC_LOG_H
 #define LS_PROVIDER_MARIADB_HOOKS_TC_LOG_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* For hooks.c, after the hook on InnoDB's prepare. With log_bin it only verifies the place. */

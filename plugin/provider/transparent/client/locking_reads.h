@@ -2,7 +2,6 @@
 #ifndef LS_PROVIDER_TRANSPARENT_CLIENT_LOCKING_READS_H
 #define LS_PROVIDER_TRANSPARENT_CLIENT_LOCKING_READS_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 struct ls_trx;

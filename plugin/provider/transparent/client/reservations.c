@@ -115,7 +115,7 @@ void ls_sequence_use_read(struct ls_sequence_use *u)
     ls_mutex_lock(&u->p->sequences->lock);
     if (slot->stamp != u->state.stamp || slot->since != since ||
         slot->range.round < u->state.round) {
-        slot->range = (struct ls_range){0};
+        slot->range = (struct ls_range){};
     }
     slot->stamp = u->state.stamp;
     slot->since = since;

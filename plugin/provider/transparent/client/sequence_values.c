@@ -168,7 +168,7 @@ static bool draw(struct draw *d)
 
 static void next_value(void *provider, struct ls_sequence *s)
 {
-    struct draw d = {0};
+    struct draw d = {};
 
     if (!await_members(provider)) {
         return;
@@ -217,7 +217,7 @@ static void set_while_in_use(struct draw *d)
 
 static void set_value(void *provider, struct ls_sequence *s)
 {
-    struct draw d = {0};
+    struct draw d = {};
 
     if (!is_innodb(s)) {
         ls_sequence_values_leave(s);

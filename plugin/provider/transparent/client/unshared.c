@@ -85,7 +85,7 @@ const char *ls_unshared_sequence_refusal(const struct ls_trx *trx)
 
 const char *ls_unshared_ids_refusal(struct ls_provider *p, const struct ls_trx *trx)
 {
-    static _Thread_local char text[TEXT_SIZE];
+    static thread_local char text[TEXT_SIZE];
     char name[LS_NAME_SIZE];
     const bool is_member = meets_consecutive_ids(p, name);
 

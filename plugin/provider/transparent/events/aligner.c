@@ -189,7 +189,7 @@ static void poll_once(struct ls_provider *p, struct memory *m)
         ls_clock_us() >= m->next_us || r.news.changes != m->changes || atomic_load(&has_dropped);
 
     if (!may_ask(p)) {
-        *m = (struct memory){0};
+        *m = (struct memory){};
         return;
     }
     r.node.is_transparent = ls_transparent_is_on();
@@ -218,7 +218,7 @@ static void poll_once(struct ls_provider *p, struct memory *m)
 
 static void *run(void *p)
 {
-    struct memory m = {0};
+    struct memory m = {};
     bool is_engaged = false;
 
     ls_mutex_lock(&lock);

@@ -4,8 +4,6 @@
 #ifndef LS_PROVIDER_TRANSPARENT_EVENTS_ALIGNER_H
 #define LS_PROVIDER_TRANSPARENT_EVENTS_ALIGNER_H
 
-#include <stdbool.h>
-
 struct ls_provider;
 
 /* Starts the thread, unless the server lacks the hook in its event workers. */

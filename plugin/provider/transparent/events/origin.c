@@ -25,7 +25,7 @@ struct statement {
     unsigned error;
 };
 
-static _Thread_local struct statement current;
+static thread_local struct statement current;
 
 static void begin(struct ls_provider *p, int64_t seqno)
 {
@@ -123,10 +123,10 @@ wsrep_status_t ls_events_toi_end(wsrep_t *self, wsrep_conn_id_t conn, const wsre
 {
     struct ls_provider *p = ls_node_of(self);
     struct statement s = current;
-    struct ls_event_facts after = {0};
+    struct ls_event_facts after = {};
     const bool has_changed = s.seqno != 0 && ls_session_error() == 0;
 
-    current = (struct statement){0};
+    current = (struct statement){};
     if (has_changed && s.error == 0) {
         s.error = ls_events_read(p, &s.new_name, 0, &after);
     }

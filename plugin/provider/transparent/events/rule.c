@@ -46,7 +46,7 @@ static struct ls_event_step align_unshared(const struct ls_event_facts *e,
     }
     return e->is_aligned && e->local == LS_EVENT_ENABLED
                ? (struct ls_event_step){.status = LS_EVENT_SLAVESIDE_DISABLED, .as_of = n->now}
-               : (struct ls_event_step){0};
+               : (struct ls_event_step){};
 }
 
 /* A single server runs a one-time event however late. Of a recurring one it never runs what was due
@@ -74,7 +74,7 @@ struct ls_event_step ls_event_align(const struct ls_event_facts *e, const struct
         return align_unshared(e, n);
     }
     if (e->shared == LS_EVENT_ENABLED && !e->is_aligned && e->changed_seqno < n->disabled_seqno) {
-        return (struct ls_event_step){0};
+        return (struct ls_event_step){};
     }
     if (e->shared == LS_EVENT_ENABLED && catches_up(e, n)) {
         return (struct ls_event_step){

@@ -65,7 +65,7 @@ unsigned ls_events_read(struct ls_provider *p, const struct ls_table_name *name,
     const struct ls_uuid cluster = ls_events_cluster(p);
     char *query = ls_event_table_select(&cluster, name, now);
 
-    *out = (struct ls_event_facts){0};
+    *out = (struct ls_event_facts){};
     const unsigned error = ls_local_sql_ask(query, LS_PATIENT, note_facts, out);
     free(query);
     return error;

@@ -16,7 +16,7 @@
 #include <string.h>
 
 #define TABLE "mysql." LS_EVENT_TABLE
-#define LITERAL(name) ls_sql_literal((name), (char[LS_SQL_LITERAL_SIZE]){0})
+#define LITERAL(name) ls_sql_literal((name), (char[LS_SQL_LITERAL_SIZE]){})
 #define NAMES(n) LITERAL((n)->db), LITERAL((n)->table)
 #define KEY "cluster = '%s' AND db = %s AND name = %s"
 

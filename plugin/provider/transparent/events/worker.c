@@ -24,7 +24,7 @@
 
 static struct ls_provider *_Atomic served;
 static atomic_uint users;
-static _Thread_local struct ls_event_facts admitted;
+static thread_local struct ls_event_facts admitted;
 
 static enum ls_event_decision examine(struct ls_provider *p, const struct ls_table_name *name,
                                       int64_t now)

@@ -34,7 +34,7 @@ static void changed(struct ls_provider *p, bool on)
 /* is_implied: a bootstrap without a saved value would have the switch off too. */
 static void keep(struct ls_provider *p, int64_t since, bool is_implied)
 {
-    struct ls_error err = {0};
+    struct ls_error err = {};
     struct ls_gtid last;
     const enum ls_rc rc =
         ls_recovery_mark_read(ls_saved_state_dir(p->data.saved), LS_MARK_TRANSPARENT, &last, NULL);

@@ -7,7 +7,6 @@
 #ifndef LS_PROVIDER_TRANSPARENT_RULES_LOCK_PACE_H
 #define LS_PROVIDER_TRANSPARENT_RULES_LOCK_PACE_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* A node lags if it takes longer than this to apply what it has been delivered. */

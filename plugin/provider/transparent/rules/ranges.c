@@ -63,7 +63,7 @@ struct ls_point ls_ranges_until(const struct ls_sequence_definition *d, struct l
 
 struct ls_point ls_ranges_unseen(const struct ls_reserved *r, int64_t last_seen)
 {
-    return r->seqno > last_seen ? r->top : (struct ls_point){0};
+    return r->seqno > last_seen ? r->top : (struct ls_point){};
 }
 
 /* The first reservation after DDL on the sequence has seen all earlier ones, or it would have
@@ -89,7 +89,7 @@ void ls_ranges_skip(struct ls_range *r, struct ls_point floor)
         return;
     }
     if (r->round < floor.round) {
-        *r = (struct ls_range){0};
+        *r = (struct ls_range){};
         return;
     }
     r->next = advance(r->next, (floor.at - r->next - 1) / r->step + 1, r->step, UINT64_MAX);

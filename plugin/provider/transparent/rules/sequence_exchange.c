@@ -3,7 +3,7 @@
 
 #include "wsrep/base/text.h"
 
-_Static_assert(LS_MAX_MEMBERS <= 64, "a sequence has one bit for each reporter");
+static_assert(LS_MAX_MEMBERS <= 64, "a sequence has one bit for each reporter");
 
 void ls_exchange_end(struct ls_sequence_exchange *x)
 {

@@ -167,7 +167,7 @@ static struct ls_server_diagnostics *diagnostics_of(void *connection)
 {
     char *end = ls_symbols.error_text(connection) + LS_MYSQL_ERRMSG_SIZE;
 
-    return (void *)(end + -(uintptr_t)end % _Alignof(struct ls_server_diagnostics));
+    return (void *)(end + -(uintptr_t)end % alignof(struct ls_server_diagnostics));
 }
 
 struct ls_row_counts ls_connection_get_counts(void *connection)
@@ -176,7 +176,7 @@ struct ls_row_counts ls_connection_get_counts(void *connection)
 
     return function != NULL
                ? (struct ls_row_counts){*function, diagnostics_of(connection)->affected_rows}
-               : (struct ls_row_counts){0};
+               : (struct ls_row_counts){};
 }
 
 void ls_connection_set_counts(void *connection, struct ls_row_counts counts)

@@ -6,7 +6,6 @@
 
 #include "plugin/server/constants.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* Searches for the places, with any connection as a sample. For layouts.c. */

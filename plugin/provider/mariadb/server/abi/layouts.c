@@ -40,8 +40,7 @@ static bool ignore(struct handler *h, void *thd, unsigned code, const char *stat
 }
 
 /* The adapter's handlers have handle_condition() in each of the first three slots. */
-static __typeof__(note) *const functions[] = {note,   note,   note,   ignore,
-                                              ignore, ignore, ignore, ignore};
+static typeof(note) *const functions[] = {note, note, note, ignore, ignore, ignore, ignore, ignore};
 
 static bool is_as_expected(bool is, const char *type)
 {
@@ -64,7 +63,7 @@ static bool is_plain_handler(const struct handler *h)
 /* Zeroes are an MDL_wait without a status, so the server shows on them where it keeps that. */
 static bool begins_with_timed_out_wait(const int *context)
 {
-    _Alignas(max_align_t) int wait[LS_MDL_WAIT_INTS_MAX] = {0};
+    alignas(max_align_t) int wait[LS_MDL_WAIT_INTS_MAX] = {};
     size_t i = 0;
 
     (void)ls_symbols.end_wait(wait, LS_MDL_WAIT_TIMEOUT);

@@ -143,7 +143,7 @@ static const char *file_option(const char *lines, const char *name, char out[PAT
 /* Replaces a missing symbol by its copy. */
 #define STAND_IN(field, place)                                                                     \
     (ls_symbols.field =                                                                            \
-         ls_symbols.field != NULL ? ls_symbols.field : (__typeof__(ls_symbols.field))(place))
+         ls_symbols.field != NULL ? ls_symbols.field : (typeof(ls_symbols.field))(place))
 
 static void stand_in(void)
 {

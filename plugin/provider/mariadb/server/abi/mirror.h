@@ -7,7 +7,6 @@
 
 #include "wsrep/base/error.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* Makes the copies from the server's options, or does nothing on a node with all patches. Call it

@@ -4,7 +4,6 @@
 #define LS_PROVIDER_MARIADB_SERVER_ABI_MIRROR_FACTS_H
 
 #include <stdatomic.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 /* All zero on a node with all patches. */

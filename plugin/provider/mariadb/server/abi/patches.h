@@ -3,7 +3,6 @@
 #ifndef LS_PROVIDER_MARIADB_SERVER_ABI_PATCHES_H
 #define LS_PROVIDER_MARIADB_SERVER_ABI_PATCHES_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* Bits of enum ls_guarantee. They never leave the process: files and reports have the names. */

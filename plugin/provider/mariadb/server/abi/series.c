@@ -78,7 +78,7 @@ static void search_constants(void *ctx, const char *bytes, size_t size)
 
 static unsigned release_of_program(void)
 {
-    struct search s = {0};
+    struct search s = {};
 
     ls_program_each_constant_part(search_constants, &s);
     return s.is_ambiguous ? 0 : s.release;

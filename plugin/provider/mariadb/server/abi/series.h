@@ -3,7 +3,6 @@
 #ifndef LS_PROVIDER_MARIADB_SERVER_ABI_SERIES_H
 #define LS_PROVIDER_MARIADB_SERVER_ABI_SERIES_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #define LS_SERIES_NAMES "10.11 or 11.8" /* for messages */

@@ -358,7 +358,7 @@ bool ls_server_fail_statement(const char *reason)
     return ls_symbols.report_error != NULL;
 }
 
-static _Thread_local const char *explanation;
+static thread_local const char *explanation;
 
 void ls_server_explain_failure(const char *reason)
 {
@@ -370,7 +370,7 @@ void ls_server_explain_failure(const char *reason)
     explanation = reason;
 }
 
-static _Thread_local bool streams;
+static thread_local bool streams;
 
 void ls_server_note_streaming(bool on)
 {

@@ -5,7 +5,6 @@
 
 #include "plugin/provider/mariadb/formats/uca.h"
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -5,8 +5,6 @@
 
 #include "wsrep/api/wsrep_api.h"
 
-#include <stdbool.h>
-
 struct ls_engine;
 
 #define LS_EXPORT __attribute__((visibility("default")))

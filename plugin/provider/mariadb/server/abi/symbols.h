@@ -8,7 +8,6 @@
 #include "plugin/provider/mariadb/server/abi/patches.h"
 #include "plugin/provider/mariadb/server/abi/structs.h"
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -138,11 +138,11 @@ static bool is_by_sql(void)
     "SET max_statement_time=0,sql_safe_updates=0,lock_wait_timeout=31536000,"                      \
     "max_session_mem_used=1<<40,max_join_size=1<<62,tmp_disk_table_size=1<<40"                     \
     "/*M!110500 ,max_tmp_session_space_usage=1<<40*/"
-_Static_assert(sizeof(OF_ROWS) <= SET_SIZE, "it fits an event");
+static_assert(sizeof(OF_ROWS) <= SET_SIZE, "it fits an event");
 
 void ls_applier_limits_lift_by_sql(void)
 {
-    static _Thread_local bool is_lifted_by_sql;
+    static thread_local bool is_lifted_by_sql;
     static const char all[] = OF_ROWS
         ",updatable_views_with_limit=1,enforce_storage_engine=NULL,standard_compliant_cte=0,"
         "sort_buffer_size=GREATEST(@@sort_buffer_size,2097152)";

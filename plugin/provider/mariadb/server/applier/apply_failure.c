@@ -16,11 +16,11 @@
 #define BAD_ADDRESS "(Errcode: 14 "
 #define UNNAMED_FILE "'UNKNOWN'" /* the server keeps no name for a high descriptor */
 
-_Static_assert(EFAULT == 14, "as in BAD_ADDRESS");
+static_assert(EFAULT == 14, "as in BAD_ADDRESS");
 
-static _Thread_local bool raised;
-static _Thread_local struct ls_raised_error errors[ERRORS_KEPT];
-static _Thread_local size_t error_count;
+static thread_local bool raised;
+static thread_local struct ls_raised_error errors[ERRORS_KEPT];
+static thread_local size_t error_count;
 
 void ls_apply_failure_reset(void)
 {

@@ -4,7 +4,6 @@
 #ifndef LS_PROVIDER_MARIADB_SERVER_APPLIER_APPLY_FAILURE_H
 #define LS_PROVIDER_MARIADB_SERVER_APPLIER_APPLY_FAILURE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #define LS_RAISED_MESSAGE_SIZE 512 /* the server has none that is longer */

@@ -6,8 +6,6 @@
 
 #include "wsrep/base/hash.h"
 
-#include <stdbool.h>
-
 /* Corrects the session in the event of a CREATE TABLE ... SELECT, in place, if the transaction has
  * one. Returns the client's error if appliers would still get another table, else NULL. */
 const char *ls_generated_table_correct(void *events, size_t size);

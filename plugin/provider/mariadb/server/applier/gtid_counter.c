@@ -33,7 +33,7 @@ struct ls_gtid_counter ls_gtid_counter_read(void)
     return ls_gtid_counter_can_draw()
                ? (struct ls_gtid_counter){true, __atomic_load_n(&at->drawn, __ATOMIC_SEQ_CST),
                                           __atomic_load_n(&at->committed, __ATOMIC_SEQ_CST)}
-               : (struct ls_gtid_counter){0};
+               : (struct ls_gtid_counter){};
 }
 
 void ls_gtid_counter_restore(const struct ls_gtid_counter *c)

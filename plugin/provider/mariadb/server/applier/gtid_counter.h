@@ -5,7 +5,6 @@
 #ifndef LS_PROVIDER_MARIADB_SERVER_APPLIER_GTID_COUNTER_H
 #define LS_PROVIDER_MARIADB_SERVER_APPLIER_GTID_COUNTER_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 struct ls_gtid_counter {

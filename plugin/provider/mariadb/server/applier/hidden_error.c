@@ -8,7 +8,6 @@
 
 #include "wsrep/base/text.h"
 
-#include <stdbool.h>
 #include <stddef.h>
 
 typedef bool handler_fn(struct ls_error_watch *w, void *thd, unsigned code, const char *state,

@@ -29,7 +29,7 @@ static bool replace(struct ls_log_only *l, void *thd, unsigned code, const char 
 }
 
 /* Two destructors, which are never called, and handle_condition(). */
-static __typeof__(replace) *const functions[] = {replace, replace, replace};
+static typeof(replace) *const functions[] = {replace, replace, replace};
 
 /* For free(). */
 static char *padded(const char *text, size_t size, size_t length)
@@ -44,7 +44,7 @@ static char *padded(const char *text, size_t size, size_t length)
 void ls_log_only_begin(struct ls_log_only *l, const void *event, size_t size)
 {
     const struct ls_symbols *s = &ls_symbols;
-    struct ls_rewrite_query q = {0};
+    struct ls_rewrite_query q = {};
     bool can = s->push_handler != NULL && s->pop_handler != NULL && s->query != NULL &&
                ls_rewrite_read(event, size, &q);
 

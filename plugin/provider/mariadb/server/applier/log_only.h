@@ -4,7 +4,6 @@
 #ifndef LS_PROVIDER_MARIADB_SERVER_APPLIER_LOG_ONLY_H
 #define LS_PROVIDER_MARIADB_SERVER_APPLIER_LOG_ONLY_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 /* The server's Internal_error_handler, and the two texts. */

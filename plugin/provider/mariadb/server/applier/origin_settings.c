@@ -39,7 +39,7 @@ static void list_differences(struct ls_edit *list, struct ls_piece record, enum 
 {
     const struct ls_variables *all = ls_variables_list();
     const unsigned kinds = *(const uint8_t *)record.data & LS_SETTINGS_OF_SESSION;
-    struct ls_variable_values session = {0};
+    struct ls_variable_values session = {};
 
     if (all->count == 0) {
         ls_settings_append_blindly(list, record);
@@ -104,7 +104,7 @@ static char *adapt_statement(struct ls_sql_text text, struct ls_piece record, en
 {
     const struct ls_statement st = ls_statement_parse(&text);
     const uint8_t kinds = *(const uint8_t *)record.data;
-    struct ls_edit list = {0};
+    struct ls_edit list = {};
 
     if ((kinds & LS_SETTINGS_OF_SERVER) != 0 && !ls_lexer_is(&st.at_verb, LS_STATEMENT_NOTHING)) {
         ls_variables_adopt(record);
@@ -186,11 +186,11 @@ struct transaction {
 
 static char *adapt_carrier(struct transaction *t, struct ls_piece record, size_t *len)
 {
-    struct ls_edit list = {0}, text = {0};
+    struct ls_edit list = {}, text = {};
 
     list_differences(&list, record,
                      t->is_fragment || t->has_set ? SESSION_UNKNOWN : SESSION_READABLE,
-                     (struct ls_lexer){0});
+                     (struct ls_lexer){});
     t->has_set |= list.len > 0;
     append(&text, list.len > 0 ? "SET " : LS_STATEMENT_NOTHING);
     append(&text, list.len > 0 ? list.text : "");
@@ -232,7 +232,7 @@ static void note_change(struct transaction *t, const struct ls_binlog_event *e)
 static void *make_reset(const struct ls_binlog_event *last, size_t *size)
 {
     const struct ls_variables *all = ls_variables_list();
-    struct ls_edit text = {0};
+    struct ls_edit text = {};
     uint8_t event[LS_EVENT_MADE_MAX];
 
     append(&text, "SET time_zone=DEFAULT");
@@ -283,7 +283,7 @@ void *ls_origin_settings_apply(uint32_t flags, wsrep_buf_t *events)
     }
     struct transaction t = {.is_fragment = ls_ws_is_fragment(flags)};
     struct ls_reader r = ls_reader_init(events->ptr, events->len);
-    struct ls_binlog_event e, last = {0};
+    struct ls_binlog_event e, last = {};
 
     while (ls_events_next(&r, &e)) {
         if (e.type == LS_EVENT_QUERY || e.type == LS_EVENT_QUERY_COMPRESSED) {

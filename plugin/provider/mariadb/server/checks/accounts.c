@@ -22,7 +22,7 @@ struct accounts {
     uint64_t digest; /* of all, as last read */
 };
 
-static _Thread_local struct {
+static thread_local struct {
     struct accounts named;
     struct ls_error_watch watch;
     bool watched, changed;
@@ -94,7 +94,7 @@ unsigned ls_accounts_end_statement(unsigned error)
         statement.changed = before == UNKNOWN || statement.named.digest != before;
     }
     free(statement.named.at);
-    statement.named = (struct accounts){0};
+    statement.named = (struct accounts){};
     statement.watched = false;
     return error;
 }

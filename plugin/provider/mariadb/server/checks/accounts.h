@@ -5,7 +5,6 @@
 #ifndef LS_PROVIDER_MARIADB_SERVER_CHECKS_ACCOUNTS_H
 #define LS_PROVIDER_MARIADB_SERVER_CHECKS_ACCOUNTS_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 /* Around a TOI statement of this thread's client. The end returns `error`, or a refusal that the

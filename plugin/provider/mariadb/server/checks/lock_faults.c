@@ -106,7 +106,7 @@ const char *ls_lock_faults_of_write(const char *db, const char *table, uint32_t 
 
 const char *ls_lock_faults_of_alter(void)
 {
-    struct ls_sql_text text = {0};
+    struct ls_sql_text text = {};
     char *memory = ls_client_text(&text.len);
 
     text.at = memory;

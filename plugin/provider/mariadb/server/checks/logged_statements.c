@@ -166,7 +166,7 @@ const char *ls_logged_statements_find_hazard(const struct ls_logged_transaction 
 {
     struct ls_reader events = ls_reader_init(t->events.data, t->events.len);
     struct review r = {.t = t};
-    struct ls_sql_context given = {0};
+    struct ls_sql_context given = {};
     const char *hazard = NULL;
     struct ls_binlog_event e;
     struct ls_query q;
@@ -178,7 +178,7 @@ const char *ls_logged_statements_find_hazard(const struct ls_logged_transaction 
             hazard = "a file";
         } else if (ls_events_query(&e, &q)) {
             hazard = check_query(&r, &e, &q, given);
-            given = (struct ls_sql_context){0};
+            given = (struct ls_sql_context){};
             free(q.inflated);
         }
     }

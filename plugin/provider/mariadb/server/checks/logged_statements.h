@@ -6,8 +6,6 @@
 
 #include "wsrep/base/hash.h"
 
-#include <stdbool.h>
-
 struct ls_logged_transaction {
     void *session; /* its connection, which still has its locks */
     struct ls_piece events;

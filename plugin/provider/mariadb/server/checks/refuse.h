@@ -6,7 +6,6 @@
 #include "plugin/sql/statement.h"
 #include "wsrep/api/wsrep_api.h"
 
-#include <stdbool.h>
 #include <stddef.h>
 
 /* For the statement of this thread's connection, whose keys and events these are. True: it must

@@ -8,7 +8,6 @@
 
 #include "plugin/sql/statement.h"
 
-#include <stdbool.h>
 #include <stddef.h>
 
 /* Both are called on the statement's thread. */

@@ -26,7 +26,7 @@
 enum { TYPE, DB, NAME, USER, HOST, COLUMNS };
 
 static ls_unreplicated_order *_Atomic order;
-static _Thread_local char *query; /* NULL: the statement creates no routine */
+static thread_local char *query; /* NULL: the statement creates no routine */
 
 void ls_routine_grants_watch(ls_unreplicated_order *fn)
 {
@@ -82,7 +82,7 @@ static void take_grant(void *ctx, const struct ls_own_row *row)
     static const char *const before[COLUMNS] = {"GRANT EXECUTE, ALTER ROUTINE ON ", " ", ".",
                                                 " TO ", "@"};
     struct grants *g = ctx;
-    struct ls_edit text = {0};
+    struct ls_edit text = {};
 
     for (size_t i = 0; i < COLUMNS; i++) {
         char *quoted = ls_alloc(2 * row->lengths[i] + sizeof("``"));
@@ -113,7 +113,7 @@ static bool order_grant(ls_unreplicated_order *fn, const struct ls_edit *text)
 void ls_routine_grants_end(bool has_succeeded)
 {
     ls_unreplicated_order *fn = atomic_load(&order);
-    struct grants g = {0};
+    struct grants g = {};
     bool ok = true;
 
     if (query != NULL && has_succeeded && fn != NULL && ls_own_session_known()) {

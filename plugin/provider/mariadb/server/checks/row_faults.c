@@ -134,7 +134,7 @@ int ls_row_faults_fail_replacement(int error)
 bool ls_row_faults_guard_copy(const void *handler)
 {
     const struct ls_symbols *s = &ls_symbols;
-    struct ls_server_request request = {0};
+    struct ls_server_request request = {};
     struct ls_piece name[2];
 
     if (ls_session_command() != LS_COMMAND_ALTER_TABLE || ls_server_holds_table_locks() ||

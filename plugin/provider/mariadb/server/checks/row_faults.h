@@ -5,8 +5,6 @@
 #ifndef LS_PROVIDER_MARIADB_SERVER_CHECKS_ROW_FAULTS_H
 #define LS_PROVIDER_MARIADB_SERVER_CHECKS_ROW_FAULTS_H
 
-#include <stdbool.h>
-
 /* Refuses DISCARD TABLESPACE and IMPORT TABLESPACE. Call it when a statement has opened a table. */
 bool ls_row_faults_refuse_open(void);
 

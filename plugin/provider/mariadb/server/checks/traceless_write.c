@@ -64,7 +64,7 @@ static bool is_traceless_trigger(void *names, const struct ls_sql_text *definiti
 static bool load(const struct ls_table_name *table, const char *suffix, char **out, size_t *size)
 {
     char name[LS_FRM_PATH_SIZE], path[PATH_MAX];
-    struct ls_error err = {0};
+    struct ls_error err = {};
 
     *out = NULL;
     if (!ls_frm_path(table->db, table->table, name) ||

@@ -30,7 +30,7 @@ struct pending {
 
 static ls_unreplicated_order *_Atomic order;
 static bool (*refuses_writes)(void);
-static _Thread_local struct pending *pending;
+static thread_local struct pending *pending;
 
 static bool owns(int space, const char *db, const char *name, int type)
 {

@@ -295,7 +295,7 @@ static void note_connection(void *ctx, const struct ls_own_row *row)
 
 unsigned ls_async_replica_list(struct ls_source_connection **out, size_t *count)
 {
-    struct list l = {0};
+    struct list l = {};
     const unsigned error =
         ls_local_sql_ask("SHOW ALL SLAVES STATUS", LS_HURRIED, note_connection, &l);
 

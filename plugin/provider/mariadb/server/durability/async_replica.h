@@ -7,7 +7,6 @@
 
 #include "wsrep/base/hash.h"
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #define LS_SOURCE_NAME_SIZE 256

@@ -311,7 +311,7 @@ static int64_t number_of(const char *path)
 /* The server gives a time of creation only to its first file, and to that of RESET MASTER. */
 static enum ls_rc read_head(const char *path, uint64_t *size, bool *is_first, struct ls_error *err)
 {
-    uint8_t created[sizeof(uint32_t)] = {0};
+    uint8_t created[sizeof(uint32_t)] = {};
     size_t filled = 0;
     int fd = -1;
     enum ls_rc rc = ls_file_open(path, LS_FILE_READ, &fd, err);
@@ -512,7 +512,7 @@ static struct scan scan_of(const struct search *s, int64_t number)
 static int64_t search_file(struct search *s, const char *path, int64_t number, uint8_t *last_type)
 {
     struct scan scan = scan_of(s, number);
-    struct ls_error err = {0};
+    struct ls_error err = {};
     const enum ls_rc rc = read_file(path, &scan, &err);
     const bool may_have_untagged = scan.untagged_from != UINT64_MAX;
 
@@ -558,7 +558,7 @@ static int64_t search_index(struct search *s)
 
 struct ls_binlog_found ls_binlog_last_seqno(struct ls_binlog_place from)
 {
-    struct ls_binlog_found found = {0};
+    struct ls_binlog_found found = {};
     struct search s = {.from = from, .next_process = INT64_MAX, .why = &found.doubt};
     struct names n;
     int64_t linked = 0;

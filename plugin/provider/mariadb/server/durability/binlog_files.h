@@ -4,7 +4,6 @@
 
 #include "wsrep/base/error.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* A tagged Xid is the seqno plus this. The server's own are seqnos and query ids. */

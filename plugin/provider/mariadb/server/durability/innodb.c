@@ -120,7 +120,7 @@ static const struct ls_server_shown *find_shown(const struct ls_server_shown *li
 static const struct ls_server_shown *read_status(const struct ls_innodb *innodb)
 {
     uint64_t buffer[LS_SHOW_VAR_FUNC_BUFF_SIZE / sizeof(uint64_t)];
-    struct ls_server_shown all = {0};
+    struct ls_server_shown all = {};
 
     if (innodb->status == NULL ||
         innodb->status->function(NULL, &all, buffer, NULL, LS_SHOW_OPT_GLOBAL) != 0 ||
@@ -368,7 +368,7 @@ enum ls_rc ls_innodb_sync(const struct ls_innodb *innodb, struct ls_error *err)
         ls_cond_wait(&changed, &lock);
     }
     if (ended < needed) {
-        struct ls_error own = {0};
+        struct ls_error own = {};
 
         begun = needed;
         ls_mutex_unlock(&lock);

@@ -5,7 +5,6 @@
 #include "wsrep/base/error.h"
 #include "wsrep/base/uuid.h"
 
-#include <stdbool.h>
 #include <stddef.h>
 
 /* A run of this server's program with its own options, and without a port or an error log. */

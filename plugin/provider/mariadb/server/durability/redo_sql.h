@@ -5,8 +5,6 @@
 
 #include "plugin/server/constants.h"
 
-#include <stdbool.h>
-
 /* Has InnoDB write all commits so far to its redo log, which the caller must then sync. Returns the
  * server's error number; 0: none. */
 unsigned ls_redo_sql_write(void);

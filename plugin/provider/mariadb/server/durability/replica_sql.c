@@ -197,7 +197,7 @@ unsigned ls_replica_sql_correct(bool lowers)
     ls_mutex_lock(&lock);
     if (error == 0 && changes == notes.changes) {
         free(notes.at);
-        notes = (struct notes){0};
+        notes = (struct notes){};
     }
     ls_mutex_unlock(&lock);
     free(statement);

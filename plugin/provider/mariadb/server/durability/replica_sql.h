@@ -10,8 +10,6 @@
 
 #include "wsrep/base/hash.h"
 
-#include <stdbool.h>
-
 /* Gets the GTID that begins these events. With log_bin, a replica's thread puts its source's there.
  */
 bool ls_replica_sql_gtid_of(struct ls_piece events, struct ls_server_gtid *out);

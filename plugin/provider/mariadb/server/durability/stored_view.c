@@ -86,7 +86,7 @@ void ls_stored_view_read(struct ls_lineage *l)
 {
     const struct ls_recover_job job = {options, sizeof(options) / sizeof(options[0]), QUERY_FILE,
                                        OUTPUT_FILE, has_result};
-    struct ls_error err = {0};
+    struct ls_error err = {};
     char *text = NULL;
     size_t size;
 

@@ -14,10 +14,10 @@
 
 static ls_storage_call *commit_ordered;
 static atomic_bool knows_layout;
-static _Thread_local void *asked; /* a connection */
+static thread_local void *asked; /* a connection */
 static ls_omits_prepares *_Atomic omits_prepares;
 static void *omits_prepares_ctx;
-static _Thread_local bool unprepared;
+static thread_local bool unprepared;
 
 void ls_unsynced_commit_find(ls_storage_call *const *innodb)
 {

@@ -6,7 +6,6 @@
 
 #include "plugin/provider/mariadb/server/durability/innodb.h"
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -2,8 +2,6 @@
 #ifndef LS_PROVIDER_MARIADB_SERVER_LOCKS_BACKUP_LOCK_H
 #define LS_PROVIDER_MARIADB_SERVER_LOCKS_BACKUP_LOCK_H
 
-#include <stdbool.h>
-
 /* Whether the server, as a donor, leaves the provider running during BACKUP STAGE. It does with
  * wsrep_sst_method=mariabackup. False also if it lacks a symbol for the calls below. */
 bool ls_backup_lock_is_needed(void);

@@ -97,7 +97,7 @@ unsigned long ls_blocker_behind(unsigned long id)
 
 struct ls_blocker ls_blocker_of_writers(void)
 {
-    struct ls_blocker b = {0};
+    struct ls_blocker b = {};
 
     if (is_known()) {
         (void)ls_symbols.each_lock(find_writer, &b);

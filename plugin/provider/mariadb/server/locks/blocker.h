@@ -4,8 +4,6 @@
 
 #include "plugin/provider/mariadb/server/session/client_address.h"
 
-#include <stdbool.h>
-
 struct ls_blocker {
     unsigned long id;
     /* The lock that is in the way. These addresses are only compared, since it may be gone. */

@@ -8,8 +8,6 @@
 #ifndef LS_PROVIDER_MARIADB_SERVER_LOCKS_INNODB_PURGE_H
 #define LS_PROVIDER_MARIADB_SERVER_LOCKS_INNODB_PURGE_H
 
-#include <stdbool.h>
-
 /* Returns whether this error is that of a killed purge thread, which is then revived. */
 bool ls_innodb_purge_handle_error(unsigned code);
 

@@ -3,7 +3,6 @@
 #ifndef LS_PROVIDER_MARIADB_SERVER_LOCKS_LOCK_HOLDERS_H
 #define LS_PROVIDER_MARIADB_SERVER_LOCKS_LOCK_HOLDERS_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* Whether this server has the symbols. Nothing below may be called otherwise. */

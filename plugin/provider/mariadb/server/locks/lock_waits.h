@@ -2,7 +2,6 @@
 #ifndef LS_PROVIDER_MARIADB_SERVER_LOCKS_LOCK_WAITS_H
 #define LS_PROVIDER_MARIADB_SERVER_LOCKS_LOCK_WAITS_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 /* Whether this server's graph can be read. If not, the calls below find no wait. */

@@ -3,8 +3,6 @@
 #ifndef LS_PROVIDER_MARIADB_SERVER_LOCKS_LOCKED_HANDLERS_H
 #define LS_PROVIDER_MARIADB_SERVER_LOCKS_LOCKED_HANDLERS_H
 
-#include <stdbool.h>
-
 /* Call these when this thread has locked one of InnoDB's handlers, and when it unlocks one. */
 void ls_locked_handlers_add(const void *handler);
 void ls_locked_handlers_remove(const void *handler);

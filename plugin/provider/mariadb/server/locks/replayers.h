@@ -3,8 +3,6 @@
 #ifndef LS_PROVIDER_MARIADB_SERVER_LOCKS_REPLAYERS_H
 #define LS_PROVIDER_MARIADB_SERVER_LOCKS_REPLAYERS_H
 
-#include <stdbool.h>
-
 bool ls_replayers_are_known(void);
 /* Inside replay_trx: takes this thread's replay out of that count, and puts it back. Both do
  * nothing unless the count is known. */

@@ -23,7 +23,7 @@ static const struct {
              [LS_TABLE_LOCK_NO_WRITE] = {LS_MDL_SHARED_NO_WRITE, "MDL_SHARED_NO_WRITE"},
              [LS_TABLE_LOCK_EXCLUSIVE] = {LS_MDL_EXCLUSIVE, "MDL_EXCLUSIVE"}};
 
-static _Thread_local struct {
+static thread_local struct {
     size_t context_word;      /* in a ticket */
     size_t name_offset;       /* in its key: the namespace, then both names, each with a NUL */
     ptrdiff_t context_offset; /* in a connection */
@@ -265,7 +265,7 @@ bool ls_table_locks_each_of(void *connection,
 }
 
 static atomic_bool notes_writes;
-static _Thread_local unsigned long long noted_transaction;
+static thread_local unsigned long long noted_transaction;
 
 void ls_table_locks_watch_writes(void)
 {

@@ -2,7 +2,6 @@
 #ifndef LS_PROVIDER_MARIADB_SERVER_LOCKS_TABLE_LOCKS_H
 #define LS_PROVIDER_MARIADB_SERVER_LOCKS_TABLE_LOCKS_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 enum ls_table_lock_type {

@@ -6,7 +6,6 @@
 #ifndef LS_PROVIDER_MARIADB_SERVER_LOCKS_VICTIM_H
 #define LS_PROVIDER_MARIADB_SERVER_LOCKS_VICTIM_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* Finds where a connection's lock names its holder. Call it on a thread that has a connection and

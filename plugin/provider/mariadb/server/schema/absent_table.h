@@ -3,7 +3,6 @@
 #ifndef LS_PROVIDER_MARIADB_SERVER_SCHEMA_ABSENT_TABLE_H
 #define LS_PROVIDER_MARIADB_SERVER_SCHEMA_ABSENT_TABLE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 /* Whether the message quotes a 'database.table' whose definition file is not known to be absent. It

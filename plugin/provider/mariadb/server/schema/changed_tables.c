@@ -91,7 +91,7 @@ void ls_table_set_free(struct ls_table_set *set)
         free(set->at[i].path);
     }
     free(set->at);
-    *set = (struct ls_table_set){0};
+    *set = (struct ls_table_set){};
 }
 
 void ls_table_changes_free(struct ls_table_changes *changes)
@@ -243,8 +243,8 @@ static bool has_schema(int directory, const char *name)
 /* Returns whether it has got a watch that it lacked. A new directory may have tables already. */
 static bool watch_schema(const char *name, bool is_new)
 {
-    struct ls_error err = {0};
-    struct ls_file_list files = {0};
+    struct ls_error err = {};
+    struct ls_file_list files = {};
     char path[PATH_MAX];
     int directory;
 
@@ -277,8 +277,8 @@ static void renew_watch(const char *name)
 
 static void renew_watches(void)
 {
-    struct ls_error err = {0};
-    struct ls_file_list entries = {0};
+    struct ls_error err = {};
+    struct ls_file_list entries = {};
 
     if (ls_watch_add(atomic_load(&queue), ls_symbols.data_dir, LS_WATCH_OWN_MOVE, &state.root,
                      &err) != LS_OK ||
@@ -317,7 +317,7 @@ static void note_event(void *ctx, int directory, enum ls_watch_event event, cons
 
 static void begin_watch(void)
 {
-    struct ls_error err = {0};
+    struct ls_error err = {};
     int fd;
 
     state.has_begun = state.has_lost_events = true;
@@ -367,7 +367,7 @@ struct ls_table_changes ls_changed_tables_take(void)
     catch_up();
     struct ls_table_changes changes = state.changes;
     changes.generation = atomic_load(&generation);
-    state.changes = (struct ls_table_changes){0};
+    state.changes = (struct ls_table_changes){};
     ls_mutex_unlock(&lock);
     return changes;
 }

@@ -10,7 +10,6 @@
 #ifndef LS_PROVIDER_MARIADB_SERVER_SCHEMA_CHANGED_TABLES_H
 #define LS_PROVIDER_MARIADB_SERVER_SCHEMA_CHANGED_TABLES_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

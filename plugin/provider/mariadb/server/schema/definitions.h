@@ -5,7 +5,6 @@
 #include "plugin/records/note.h"
 #include "wsrep/base/error.h"
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

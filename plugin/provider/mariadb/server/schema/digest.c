@@ -182,7 +182,7 @@ static enum answer ask(struct ls_own_session *s, const char *query, const struct
 bool ls_digest_read(struct ls_own_session *s, const struct ls_object *o, uint64_t *out)
 {
     enum answer answer = ANSWERED;
-    struct sum sum = {0};
+    struct sum sum = {};
 
     for (size_t i = 0; answer == ANSWERED && i < QUERIES_MAX && queries[o->kind][i] != NULL; i++) {
         answer = ask(s, queries[o->kind][i], o, &sum);

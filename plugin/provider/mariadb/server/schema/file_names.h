@@ -2,7 +2,6 @@
 #ifndef LS_PROVIDER_MARIADB_SERVER_SCHEMA_FILE_NAMES_H
 #define LS_PROVIDER_MARIADB_SERVER_SCHEMA_FILE_NAMES_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 /* Writes the file name for a name in UTF-8. Returns false if it has none, or that does not fit. */

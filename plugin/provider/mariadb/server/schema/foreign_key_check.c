@@ -9,11 +9,11 @@ void ls_fk_check_add_columns(struct ls_own_session *s, struct ls_foreign_key_lis
     uint64_t *names = ls_foreign_key_list_names(list, &count);
 
     for (size_t i = 0; i < count; i++) {
-        struct ls_table_set children = {0};
+        struct ls_table_set children = {};
 
         (void)ls_foreign_key_list_lacks_columns(list, names[i], &children);
         for (size_t k = 0; k < children.count; k++) {
-            struct ls_foreign_key_array keys = {0};
+            struct ls_foreign_key_array keys = {};
 
             if (ls_foreign_keys_query_child(s, children.at[k].path, &keys) == 0) {
                 ls_foreign_key_list_replace(list, children.at[k].path, &keys);

@@ -18,7 +18,7 @@
     "SELECT ID, POS, REF_COL_NAME, FOR_COL_NAME FROM information_schema.INNODB_SYS_FOREIGN_COLS"
 #define DEFINITION "SHOW CREATE TABLE "
 
-_Static_assert(LS_REFERENCE_COLUMNS_MAX == LS_INDEX_PARTS_MAX, "a foreign key has an index");
+static_assert(LS_REFERENCE_COLUMNS_MAX == LS_INDEX_PARTS_MAX, "a foreign key has an index");
 
 static void forget_columns(struct ls_foreign_key *key)
 {
@@ -42,7 +42,7 @@ void ls_foreign_key_array_free(struct ls_foreign_key_array *keys)
         ls_foreign_key_free(&keys->at[i]);
     }
     free(keys->at);
-    *keys = (struct ls_foreign_key_array){0};
+    *keys = (struct ls_foreign_key_array){};
 }
 
 static char *copy_of(const char *text)

@@ -73,7 +73,7 @@ bool ls_name_set_has(const struct ls_name_set *set, uint64_t name)
 void ls_name_set_free(struct ls_name_set *set)
 {
     free(set->slots);
-    *set = (struct ls_name_set){0};
+    *set = (struct ls_name_set){};
 }
 
 /* ---- one table ---- */
@@ -107,7 +107,7 @@ static bool cannot_be_child(const struct ls_fk_update *u, const char *path)
 /* Adds a reading of the table, or returns the server's error number. */
 static unsigned read_table(struct ls_fk_update *u, const char *path, int64_t deadline_us)
 {
-    struct ls_foreign_key_array keys = {0};
+    struct ls_foreign_key_array keys = {};
     unsigned error = 0;
 
     if (strlen(path) >= LS_FK_PATH_KEPT) {
@@ -167,7 +167,7 @@ static bool retry_unfinished(struct ls_fk_update *u)
     struct ls_table_set tables = u->unfinished;
     bool are_read = true;
 
-    u->unfinished = (struct ls_table_set){0};
+    u->unfinished = (struct ls_table_set){};
     for (size_t i = 0; i < tables.count; i++) {
         const unsigned error = read_table(u, tables.at[i].path, 0);
 
@@ -318,7 +318,7 @@ void ls_fk_update_read_rest(struct ls_fk_update *u)
 {
     const int64_t deadline_us = ls_clock_us() + u->patience_us;
     const size_t changed = u->reading_count;
-    struct ls_foreign_key_array keys = {0};
+    struct ls_foreign_key_array keys = {};
 
     for (size_t i = 0; i < u->children.count && !u->reads_all; i++) {
         const char *path = u->children.at[i].path;

@@ -161,7 +161,7 @@ static struct ls_foreign_key_list *publish(struct ls_fk_update *u, uint64_t numb
 /* Returns the full reading for a check, or NULL. */
 static struct ls_foreign_key_list *read_for_check(struct ls_own_session *s)
 {
-    struct ls_foreign_key_array keys = {0};
+    struct ls_foreign_key_array keys = {};
 
     if (ls_foreign_keys_query_all(s, &keys) != 0) {
         return NULL;
@@ -206,8 +206,8 @@ static bool update_once(void)
     u.patience_us = PATIENCE_MIN_US + state.full_reading_us;
     u.wanted = state.lacking;
     copy_set(&u.unfinished, &state.unfinished.tables);
-    state.wanted = (struct ls_name_set){0};
-    state.lacking = (struct ls_table_set){0};
+    state.wanted = (struct ls_name_set){};
+    state.lacking = (struct ls_table_set){};
     state.wants_check = false;
     ls_mutex_unlock(&lock);
 

@@ -52,7 +52,7 @@ bool ls_frm_names(const char *path, char schema[LS_IDENTIFIER_SIZE], char table[
 static char *load_with(const char *path, const char *extension, size_t *size)
 {
     const char *data_dir = ls_symbols.data_dir;
-    struct ls_error err = {0};
+    struct ls_error err = {};
     char whole[PATH_MAX], *bytes;
 
     if (data_dir == NULL ||
@@ -206,7 +206,7 @@ bool ls_frm_has_lost_trigger(const char *schema, const char *table, const char *
 
 bool ls_frm_is_missing(const char *schema, const char *table)
 {
-    struct ls_error err = {0};
+    struct ls_error err = {};
     char path[PATH_MAX];
     bool is_dir;
 

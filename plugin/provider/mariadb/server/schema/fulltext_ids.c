@@ -118,7 +118,7 @@ static void optimize(struct dialogue *d, const struct table *t)
 
 static void free_up(const struct table *t)
 {
-    struct dialogue d = {0};
+    struct dialogue d = {};
 
     ask(&d, "SET GLOBAL innodb_ft_aux_table = '%s'", t->path);
     if (has_unsynced_deletion(&d) && has_no_later_row(&d, t)) {
@@ -134,8 +134,8 @@ static void free_up(const struct table *t)
 
 void ls_fulltext_ids_free_up(void)
 {
-    struct tables all = {0};
-    struct dialogue before = {0}, after = {0};
+    struct tables all = {};
+    struct dialogue before = {}, after = {};
 
     if (ls_server_has_tables() && ls_fulltext_tables_each(add_table, &all) == 0 && all.count > 0) {
         ask(&before,

@@ -18,7 +18,7 @@
 static bool read_head(const char *path, const char *ending, uint8_t *head, uint64_t *size)
 {
     char whole[PATH_MAX];
-    struct ls_error err = {0};
+    struct ls_error err = {};
     size_t got;
     int fd;
 

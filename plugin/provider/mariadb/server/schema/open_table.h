@@ -4,8 +4,6 @@
 
 #include "wsrep/base/hash.h"
 
-#include <stdbool.h>
-
 /* Returns the handler that the server calls for this handler's table: the same one, or that of all
  * partitions. NULL: it has no table, or the layout is unknown. */
 void *ls_open_table_handler(const void *handler);

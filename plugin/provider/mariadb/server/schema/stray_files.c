@@ -71,7 +71,7 @@ static bool note_stray(void *ctx, const struct ls_tree_entry *e)
 
 bool ls_stray_file_find(const char *db, char name[NAME_MAX + 1])
 {
-    struct search s = {0};
+    struct search s = {};
     char folder[FOLDER_SIZE];
 
     if (ls_symbols.data_dir != NULL && ls_file_name_encode(db, folder, sizeof(folder)) &&

@@ -3,7 +3,6 @@
 #define LS_PROVIDER_MARIADB_SERVER_SCHEMA_STRAY_FILES_H
 
 #include <limits.h>
-#include <stdbool.h>
 
 /* Copies the name of one such file or folder. Returns false if it finds none. */
 bool ls_stray_file_find(const char *db, char name[NAME_MAX + 1]);

@@ -15,7 +15,7 @@
 static ls_mutex lock = LS_MUTEX_STATIC;
 static unsigned suspensions;
 static unsigned long saved_size;
-static _Thread_local bool in_statement;
+static thread_local bool in_statement;
 
 void ls_table_cache_suspend(void)
 {

@@ -212,7 +212,7 @@ bool ls_table_traits_get_id(struct ls_piece schema, struct ls_piece table, uint8
     struct answer answer;
     const bool found = look_up(schema, table, index_number, &answer);
 
-    *id = found ? answer.id : (struct ls_id_column){0};
+    *id = found ? answer.id : (struct ls_id_column){};
     return found;
 }
 

@@ -2,8 +2,6 @@
 #ifndef LS_PROVIDER_MARIADB_SERVER_SESSION_CLIENT_ADDRESS_H
 #define LS_PROVIDER_MARIADB_SERVER_SESSION_CLIENT_ADDRESS_H
 
-#include <stdbool.h>
-
 #define LS_CLIENT_IP_SIZE 48
 
 /* Writes the IP address of any thread's connection, which must not end meanwhile; "" if it has not

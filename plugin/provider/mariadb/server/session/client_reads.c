@@ -45,7 +45,7 @@ void ls_client_reads_watch(const struct ls_read_watcher *watcher, void *ctx)
 void ls_client_reads_note(void)
 {
     const struct ls_read_watcher *watcher = atomic_load(&on_read);
-    struct tables t = {0};
+    struct tables t = {};
 
     if (watcher == NULL || !ls_session_reads_rows() || !ls_server_can_withhold_answer()) {
         return;

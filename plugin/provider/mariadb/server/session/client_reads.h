@@ -3,8 +3,6 @@
 #ifndef LS_PROVIDER_MARIADB_SERVER_SESSION_CLIENT_READS_H
 #define LS_PROVIDER_MARIADB_SERVER_SESSION_CLIENT_READS_H
 
-#include <stdbool.h>
-
 struct ls_read_watcher {
     /* Whether this thread's statement sees all earlier commits in any case. It then does not count.
      */

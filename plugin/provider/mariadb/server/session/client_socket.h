@@ -2,7 +2,6 @@
 #ifndef LS_PROVIDER_MARIADB_SERVER_SESSION_CLIENT_SOCKET_H
 #define LS_PROVIDER_MARIADB_SERVER_SESSION_CLIENT_SOCKET_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 /* Makes the server close the connection as soon as it has answered the present statement, which

@@ -85,7 +85,7 @@ static bool is_recent(int64_t us)
 struct ls_refusals ls_connections_refused(void)
 {
     ls_mutex_lock(&refusals.mutex);
-    struct ls_refusals r = is_recent(refusals.blocked_us) ? refusals.last : (struct ls_refusals){0};
+    struct ls_refusals r = is_recent(refusals.blocked_us) ? refusals.last : (struct ls_refusals){};
 
     r.full = is_recent(refusals.full_us);
     ls_mutex_unlock(&refusals.mutex);

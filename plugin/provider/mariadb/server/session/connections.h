@@ -2,7 +2,6 @@
 #ifndef LS_PROVIDER_MARIADB_SERVER_SESSION_CONNECTIONS_H
 #define LS_PROVIDER_MARIADB_SERVER_SESSION_CONNECTIONS_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -94,8 +94,8 @@ static enum role find_role(void *connection)
 
 static enum role role(void)
 {
-    static _Thread_local unsigned long id;
-    static _Thread_local enum role known;
+    static thread_local unsigned long id;
+    static thread_local enum role known;
     const unsigned long now = ls_server_connection_id();
 
     if (now != 0 && (now != id || known == ROLE_UNKNOWN)) {

@@ -5,8 +5,6 @@
 
 #include "plugin/provider/mariadb/formats/deadlock_report.h"
 
-#include <stdbool.h>
-
 /* Returns the connection's id, account and statement, as far as they can be read without a wait. */
 struct ls_party ls_description_party(void);
 

@@ -16,7 +16,7 @@ static bool swallow(struct ls_expected_error *e, void *thd, unsigned code, const
 }
 
 /* Two destructors, which are never called, and handle_condition(). */
-static __typeof__(swallow) *const functions[] = {swallow, swallow, swallow};
+static typeof(swallow) *const functions[] = {swallow, swallow, swallow};
 
 void ls_expected_error_begin(struct ls_expected_error *e, unsigned code, const char *text)
 {

@@ -3,8 +3,6 @@
 #ifndef LS_PROVIDER_MARIADB_SERVER_SESSION_EXPECTED_ERROR_H
 #define LS_PROVIDER_MARIADB_SERVER_SESSION_EXPECTED_ERROR_H
 
-#include <stdbool.h>
-
 /* The server's Internal_error_handler, and what it looks for. */
 struct ls_expected_error {
     const void *functions;

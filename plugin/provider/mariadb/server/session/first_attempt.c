@@ -7,7 +7,7 @@
 #include "plugin/provider/mariadb/server/session/session.h"
 #include "plugin/provider/mariadb/server/session/statement_session.h"
 
-static _Thread_local struct {
+static thread_local struct {
     void *connection;
     uint64_t trx_id;
     struct ls_first_attempt attempt;

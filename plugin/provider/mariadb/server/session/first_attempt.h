@@ -3,7 +3,6 @@
 #ifndef LS_PROVIDER_MARIADB_SERVER_SESSION_FIRST_ATTEMPT_H
 #define LS_PROVIDER_MARIADB_SERVER_SESSION_FIRST_ATTEMPT_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 struct ls_first_attempt {

@@ -2,7 +2,6 @@
 #ifndef LS_PROVIDER_MARIADB_SERVER_SESSION_GUARDED_SESSION_H
 #define LS_PROVIDER_MARIADB_SERVER_SESSION_GUARDED_SESSION_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* Whether its writes should be replicated as rows. That excludes TOI statements, appliers,

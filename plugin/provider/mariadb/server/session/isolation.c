@@ -12,7 +12,7 @@
 
 static const void *lock_wait, *appliers, *time_limit;
 
-static _Thread_local struct {
+static thread_local struct {
     const atomic_bool *is_due;
     const unsigned *code;
     const char *text;

@@ -3,7 +3,6 @@
 #define LS_PROVIDER_MARIADB_SERVER_SESSION_ISOLATION_H
 
 #include <stdatomic.h>
-#include <stdbool.h>
 
 /* Looks up what this file needs. Call it once, when the storage engines are up. If it returns
  * false, this server lacks something, and only ls_isolation_reword_error() and

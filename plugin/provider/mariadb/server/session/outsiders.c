@@ -113,7 +113,7 @@ const char *ls_outsiders_refusal_of_lock(const char *user, const char *db)
 
 static bool has_account(void *connection)
 {
-    struct ls_server_account a = {0};
+    struct ls_server_account a = {};
 
     ls_symbols.own_account(connection, &a, false);
     return a.user.length + a.host.length > 0;

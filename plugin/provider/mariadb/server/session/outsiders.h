@@ -4,8 +4,6 @@
 #ifndef LS_PROVIDER_MARIADB_SERVER_SESSION_OUTSIDERS_H
 #define LS_PROVIDER_MARIADB_SERVER_SESSION_OUTSIDERS_H
 
-#include <stdbool.h>
-
 /* Whether this thread's connection is such a one. False during a TOI statement, which the server
  * does replicate from init_connect. It is cheap enough for each row. */
 bool ls_outsiders_include_me(void);

@@ -21,7 +21,7 @@
 #define BEGINNING_SIZE 1024
 
 /* The last commit of this thread. */
-static _Thread_local struct {
+static thread_local struct {
     bool is_of_client, ends_transaction;
     char beginning[BEGINNING_SIZE]; /* of its innermost statement */
 } commit;

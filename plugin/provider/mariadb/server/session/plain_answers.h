@@ -6,8 +6,6 @@
 #ifndef LS_PROVIDER_MARIADB_SERVER_SESSION_PLAIN_ANSWERS_H
 #define LS_PROVIDER_MARIADB_SERVER_SESSION_PLAIN_ANSWERS_H
 
-#include <stdbool.h>
-
 /* Remembers which statement commits this thread's transaction. Call it before certification. */
 void ls_plain_answers_note_commit(void);
 

@@ -33,8 +33,8 @@ static const char variables[] =
     "_latin1'SECURE_TIMESTAMP', _latin1'TIMESTAMP', _latin1'TIME_ZONE'";
 static const char after_variables[] = ") LIMIT 1000";
 
-static _Thread_local struct ls_public_session session;
-static _Thread_local bool is_open;
+static thread_local struct ls_public_session session;
+static thread_local bool is_open;
 
 /* A nested statement closes the session's tables and releases its locks when it ends. The server
  * has neither when it orders one of these. */
@@ -151,7 +151,7 @@ static void query(const struct ls_statement *st, const wsrep_key_t *keys, size_t
         find_temporary(keys, count);
     }
     if (ls_command_takes_settings(st) || ls_command_recreates(st) || st->target == LS_ON_DATABASE) {
-        struct ls_edit text = {0};
+        struct ls_edit text = {};
 
         ls_edit_append(&text, variables, strlen(variables));
         ls_variables_append_names(&text, LS_SETTINGS_OF_SESSION);
@@ -192,7 +192,7 @@ void ls_public_session_end(void)
     free(session.variables);
     free(session.temporary);
     free((void *)session.text.str);
-    session = (struct ls_public_session){0};
+    session = (struct ls_public_session){};
     is_open = false;
 }
 

@@ -7,7 +7,7 @@
 
 void ls_ready_init(struct ls_ready *r)
 {
-    *r = (struct ls_ready){0};
+    *r = (struct ls_ready){};
     ls_mutex_init(&r->lock);
 }
 

@@ -13,8 +13,6 @@
 
 #include "wsrep/os/thread.h"
 
-#include <stdbool.h>
-
 struct ls_ready {
     ls_mutex lock;
     bool ours;

@@ -5,7 +5,6 @@
 
 #include "plugin/records/facts.h"
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

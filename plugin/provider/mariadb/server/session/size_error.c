@@ -5,7 +5,7 @@
 
 #define SERVERS_TEXT "Maximum writeset size exceeded"
 
-static _Thread_local enum ls_size_cause next_cause;
+static thread_local enum ls_size_cause next_cause;
 
 void ls_size_error_note(enum ls_size_cause cause)
 {

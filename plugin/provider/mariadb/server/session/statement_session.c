@@ -227,7 +227,7 @@ char *ls_statement_session_from_utf8(const char *utf8, size_t *len)
 
 static struct ls_server_account own_account(bool role)
 {
-    struct ls_server_account a = {0};
+    struct ls_server_account a = {};
     void *connection = ls_server_connection();
 
     if (ls_symbols.own_account != NULL && connection != NULL) {

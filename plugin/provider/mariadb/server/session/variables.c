@@ -19,7 +19,7 @@ static ls_mutex adopting = LS_MUTEX_STATIC;
 static struct ls_variable_values displaced;
 static struct ls_variable_values adopted; /* what they were set to */
 static unsigned adopters;
-static _Thread_local bool has_adopted;
+static thread_local bool has_adopted;
 
 static bool is_wanted(const struct ls_variable *v, enum ls_variable_scope scope, unsigned kinds)
 {
@@ -81,7 +81,7 @@ static void append(struct ls_edit *text, const char *more)
 static bool ask_globals(unsigned kinds, struct ls_variable_values *out)
 {
     const struct ls_variables *all = ls_variables_list();
-    struct ls_edit query = {0};
+    struct ls_edit query = {};
 
     for (const struct ls_variable *v = all->list; v < all->list + all->count; v++) {
         if ((v->kind & kinds) != 0) {
@@ -108,7 +108,7 @@ static void take_initial(void *out, const struct ls_own_row *row)
 
 void ls_variables_read_initial(unsigned kinds, struct ls_variable_values *out)
 {
-    struct ls_edit query = {0};
+    struct ls_edit query = {};
 
     append(&query, "SELECT LOWER(variable_name), IFNULL(global_value, '') "
                    "FROM information_schema.system_variables "
@@ -189,7 +189,7 @@ static bool read_own_globals(struct ls_variable_values *out)
 
 void *ls_variables_record(unsigned kinds, size_t most, size_t *size)
 {
-    struct ls_variable_values values = {0};
+    struct ls_variable_values values = {};
 
     /* Without patches, CREATE TABLE ... SELECT runs only under the global values that matter to it
      * (client/changed_settings.h). */
@@ -210,7 +210,7 @@ void *ls_variables_record(unsigned kinds, size_t most, size_t *size)
 static bool set_global(const struct ls_variable *v, const char *value)
 {
     static const char verb[] = "SET GLOBAL ";
-    struct ls_edit setting = {0}, statement = {0};
+    struct ls_edit setting = {}, statement = {};
     unsigned error = LS_ER_UNKNOWN_ERROR;
 
     if (ls_settings_append(&setting, v, value)) {
@@ -231,7 +231,7 @@ static bool set_global(const struct ls_variable *v, const char *value)
 /* As this server prints it. */
 static void note_adopted(size_t i, const char *wanted)
 {
-    struct ls_variable_values now = {0};
+    struct ls_variable_values now = {};
 
     (void)ls_variables_read(LS_VARIABLES_GLOBAL, LS_SETTINGS_OF_SERVER, &now);
     const char *value = now.of[i] != NULL ? now.of[i] : wanted;
@@ -242,7 +242,7 @@ static void note_adopted(size_t i, const char *wanted)
 void ls_variables_adopt(struct ls_piece record)
 {
     const struct ls_variables *all = ls_variables_list();
-    struct ls_variable_values now = {0};
+    struct ls_variable_values now = {};
 
     ls_mutex_lock(&adopting);
     (void)read_present_globals(&now);
@@ -272,7 +272,7 @@ void ls_variables_restore(void)
     has_adopted = false;
     ls_mutex_lock(&adopting);
     if (--adopters == 0) {
-        struct ls_variable_values now = {0};
+        struct ls_variable_values now = {};
 
         (void)read_present_globals(&now);
         ls_variable_values_free(&now);

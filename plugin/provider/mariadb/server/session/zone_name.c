@@ -36,7 +36,7 @@ static long time_of(int probe)
 
 static long offset_at(void *connection, int probe)
 {
-    struct ls_server_time t = {0};
+    struct ls_server_time t = {};
 
     ls_symbols.local_time(connection, &t, time_of(probe));
     /* Years that begin in March have their leap day last. */
@@ -80,8 +80,8 @@ static void take_zone(void *ctx, const struct ls_own_row *row)
 static struct zone read_global(void)
 {
     static const char head[] = "SET STATEMENT time_zone = DEFAULT FOR SELECT @@time_zone";
-    struct ls_edit query = {0};
-    struct zone z = {0};
+    struct ls_edit query = {};
+    struct zone z = {};
 
     ls_edit_append(&query, head, strlen(head));
     for (int i = 0; i < PROBES; i++) {

@@ -3,8 +3,6 @@
 #ifndef LS_PROVIDER_MARIADB_SERVER_SQL_GUARD_PLUGIN_H
 #define LS_PROVIDER_MARIADB_SERVER_SQL_GUARD_PLUGIN_H
 
-#include <stdbool.h>
-
 /* Whether this node lacks a hook that the plugin stands in for. */
 bool ls_guard_plugin_is_needed(void);
 /* Whether it is needed, and passes no events after an attempt to load it. For any thread; takes no

@@ -130,8 +130,8 @@ static bool catch_condition(struct catcher *c, void *thd, unsigned code, const c
 }
 
 /* Two destructors, which are never called, and handle_condition(). */
-static __typeof__(catch_condition) *const catching[] = {catch_condition, catch_condition,
-                                                        catch_condition};
+static typeof(catch_condition) *const catching[] = {catch_condition, catch_condition,
+                                                    catch_condition};
 
 /* A result set would go to the client. So the value comes in the warning that it is no number. */
 unsigned ls_nested_select(const char *settings, const char *query, char *value, size_t size)

@@ -4,7 +4,6 @@
 #ifndef LS_PROVIDER_MARIADB_SERVER_SQL_NESTED_SQL_H
 #define LS_PROVIDER_MARIADB_SERVER_SQL_NESTED_SQL_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 /* Leaves its result for the client. The text is in the client's character set. */

@@ -43,7 +43,7 @@ bool ls_own_session_known(void)
 
 bool ls_own_session_open(struct ls_own_session *s)
 {
-    *s = (struct ls_own_session){0};
+    *s = (struct ls_own_session){};
     if (can_attach()) {
         s->connection = ls_symbols.create_connection();
         s->saved = ls_symbols.attach_connection(s->connection);

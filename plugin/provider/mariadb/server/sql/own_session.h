@@ -6,7 +6,6 @@
 
 #include "plugin/server/constants.h"
 
-#include <stdbool.h>
 #include <stddef.h>
 
 struct ls_own_session {

@@ -96,7 +96,7 @@ static enum ls_rc check_login(const char *lines, struct ls_error *err)
 
 enum ls_rc ls_local_settings_check(struct ls_error *err)
 {
-    struct ls_edit lines = {0};
+    struct ls_edit lines = {};
 
     if (!ls_server_has_tables()) {
         return LS_OK;

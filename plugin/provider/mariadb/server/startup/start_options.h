@@ -2,7 +2,6 @@
 #ifndef LS_PROVIDER_MARIADB_SERVER_STARTUP_START_OPTIONS_H
 #define LS_PROVIDER_MARIADB_SERVER_STARTUP_START_OPTIONS_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 /* Returns the command line, one argument a line, for free(). NULL: it cannot be read. */

@@ -9,7 +9,6 @@
 
 #include "wsrep/api/wsrep_api.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* Begins a transaction and sets *id, if this thread's statement has opened a sequence. Call it for

@@ -2,8 +2,6 @@
 #ifndef LS_PROVIDER_MARIADB_SERVER_TRANSPARENT_ID_STEP_H
 #define LS_PROVIDER_MARIADB_SERVER_TRANSPARENT_ID_STEP_H
 
-#include <stdbool.h>
-
 /* Looks the variables up; at init. */
 void ls_id_step_find(void);
 

@@ -79,7 +79,7 @@ static unsigned disable(const struct statements *s)
 
 unsigned ls_scheduled_events_disable(unsigned *count)
 {
-    struct list list = {0};
+    struct list list = {};
     unsigned error = ls_local_sql_ask(enabled_events, LS_PATIENT, note_event, &list);
 
     *count = 0;
@@ -176,7 +176,7 @@ unsigned ls_scheduled_events_align(const struct ls_table_name *event, enum ls_ev
 {
     static const char *const clauses[] = {"", "ENABLE", "DISABLE", "DISABLE ON SLAVE"};
     char db[LS_SQL_LITERAL_SIZE], name[LS_SQL_LITERAL_SIZE];
-    struct alignment a = {0};
+    struct alignment a = {};
 
     snprintf(a.where, sizeof(a.where), "db = %s AND name = %s", ls_sql_literal(event->db, db),
              ls_sql_literal(event->table, name));

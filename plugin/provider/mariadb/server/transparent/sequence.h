@@ -11,7 +11,6 @@
 
 #include "wsrep/base/hash.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* Item_func_nextval::val_int(), or that of Item_func_setval. */

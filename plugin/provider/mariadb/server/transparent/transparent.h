@@ -9,7 +9,6 @@
 #ifndef LS_PROVIDER_MARIADB_SERVER_TRANSPARENT_TRANSPARENT_H
 #define LS_PROVIDER_MARIADB_SERVER_TRANSPARENT_TRANSPARENT_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* Returns the seqno of the view that turned the switch on, or 0 if it is off. So each time that it
