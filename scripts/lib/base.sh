@@ -4,6 +4,11 @@
 LS_ROOT=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
 PATH=$PATH:/usr/local/sbin:/usr/sbin:/sbin # plain su leaves them out
 
+# Where scripts/install-toolchain puts the compiler and CMake, if the system's are too old.
+DEFAULT_TOOLCHAIN=/opt/lockstep-toolchain
+: "${LS_TOOLCHAIN:=$DEFAULT_TOOLCHAIN}"
+[[ $PATH = "$LS_TOOLCHAIN/bin:"* ]] || PATH=$LS_TOOLCHAIN/bin:$PATH
+
 say() { printf '%s\n' "$*"; }
 warn() { printf '%s\n' "$*" >&2; }
 
