@@ -29,6 +29,8 @@ add_compile_options(-Wall -Wextra -Wshadow -Wstrict-prototypes -Wmissing-prototy
 add_compile_options($<$<C_COMPILER_ID:GNU>:-fzero-init-padding-bits=all>)
 add_compile_definitions(_GNU_SOURCE LS_VERSION="${PROJECT_VERSION}" LS_VERSION_MAJOR=${PROJECT_VERSION_MAJOR}
                         LS_VERSION_MINOR=${PROJECT_VERSION_MINOR})
+# Only some builds of GCC pass these by themselves. A debugger finds the package of debug symbols by the build ID.
+add_link_options(LINKER:--as-needed,--build-id)
 if(LS_WERROR)
   add_compile_options(-Werror)
 endif()

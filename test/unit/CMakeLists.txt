@@ -7,7 +7,7 @@ if(LS_SANITIZE OR CMAKE_C_FLAGS MATCHES "-fsanitize=" OR CMAKE_BUILD_TYPE STREQU
 endif()
 add_test(NAME hardening COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/check-hardening ${no_fortify}
          $<TARGET_FILE:lockstep> $<TARGET_FILE:lockstep_status> $<TARGET_FILE:lockstep-health>
-         $<TARGET_FILE:lockstep-arbitrator>)
+         $<TARGET_FILE:lockstep-arbitrator> $<TARGET_FILE:lockstepctl>)
 add_test(NAME check_citations COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test_check_citations.py)
 add_test(NAME check_phrases COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test_check_phrases.py)
 add_test(NAME check_promises COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test_check_promises.py)
