@@ -19,11 +19,14 @@ jobs:
     steps:
       # Without git the checkout has no history, from which the tests of upgrades build the releases.
       - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           fetch-depth: 0
+      - uses: mamba-org/setup-micromamba@v3 # for scripts/install-toolchain
+        with:
+          init-shell: none
       - run: .ci/run
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         if: failure()
         with:
           name: test-logs

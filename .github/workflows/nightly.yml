@@ -42,11 +42,14 @@ jobs:
     steps:
       # Without git the checkout has no history, from which the tests of upgrades build the releases.
       - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           fetch-depth: 0
+      - uses: mamba-org/setup-micromamba@v3
+        with:
+          init-shell: none
       - run: scripts/test ${{ matrix.stages }}
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         if: failure()
         with:
           name: test-logs-${{ strategy.job-index }}
@@ -72,13 +75,16 @@ jobs:
       SHARD: ${{ matrix.shard }}
     steps:
       - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           fetch-depth: 0
+      - uses: mamba-org/setup-micromamba@v3
+        with:
+          init-shell: none
       - run: |
           export LS_LOGS_DIR="$PWD/build/test-logs"
           ${{ matrix.command }}
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         if: failure()
         with:
           name: test-logs-11.8-${{ strategy.job-index }}
@@ -97,12 +103,15 @@ jobs:
       options: --privileged --init --volume /dev:/dev
     steps:
       - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           fetch-depth: 0
+      - uses: mamba-org/setup-micromamba@v3
+        with:
+          init-shell: none
       - run: scripts/install-deps stages cluster && scripts/build
       - run: test/lifecycle/run --minutes 60 --mistakes 2 --seed "$(date +%s)${{ matrix.shard }}000"
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         if: failure()
         with:
           name: lifecycle-${{ matrix.debian }}-${{ matrix.shard }}

@@ -24,8 +24,11 @@ jobs:
       options: --privileged --init --volume /dev:/dev # loop devices
     steps:
       - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git
-      - uses: actions/checkout@v4
-      - run: scripts/install-deps stages node
+      - uses: actions/checkout@v7
+      - uses: mamba-org/setup-micromamba@v3
+        with:
+          init-shell: none
+      - run: scripts/install-deps stages node && echo /opt/lockstep-toolchain/bin >>"$GITHUB_PATH"
       - run: >-
           scripts/install-deps packages mariadb-server mariadb-client mariadb-backup
           e2fsprogs gdb iproute2 lsof mount openssl procps rsync socat util-linux
@@ -33,7 +36,7 @@ jobs:
         run: command -v wsrep_sst_rsync || scripts/install-deps packages mariadb-server-galera
       - run: cmake -S . -B build -G Ninja -DLS_WERROR=OFF && scripts/build
       - run: LS_LOGS_DIR="$PWD/build/test-logs" test/cluster/any-server
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         if: failure()
         with:
           name: test-logs-deb-${{ strategy.job-index }}
@@ -55,16 +58,20 @@ jobs:
       options: --privileged --init --volume /dev:/dev
     steps:
       - run: dnf install -y dnf-plugins-core epel-release git && dnf config-manager --set-enabled crb
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
+      - uses: mamba-org/setup-micromamba@v3
+        with:
+          init-shell: none
       - if: matrix.stream != ''
         run: dnf module enable -y "${{ matrix.stream }}"
       - run: >-
           dnf install -y mariadb mariadb-backup mariadb-devel mariadb-server-galera libcmocka-devel
           diffutils e2fsprogs gdb iproute lsof openssl procps-ng python3 rpm-build rsync socat util-linux which
-      - run: dnf builddep -y rpm/lockstep.spec
+      - run: dnf builddep -y --define '_with_own_toolchain 1' rpm/lockstep.spec
+      - run: scripts/install-toolchain && echo /opt/lockstep-toolchain/bin >>"$GITHUB_PATH"
       - run: cmake -S . -B build -G Ninja -DLS_WERROR=OFF -DLS_LAYOUT=rpm && scripts/build
       - run: PATH="$PATH:/usr/libexec" LS_LOGS_DIR="$PWD/build/test-logs" test/cluster/any-server
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         if: failure()
         with:
           name: test-logs-rpm-${{ strategy.job-index }}
