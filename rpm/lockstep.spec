@@ -2,6 +2,12 @@
 #   git archive --prefix=lockstep/ -o lockstep.tar.gz HEAD && rpmbuild -tb lockstep.tar.gz
 # It uses only rpm's own macros, so that test/packaging/rpm can build it on Debian. --define 'cmake_options ...' reaches CMake.
 
+# --with own_toolchain takes GCC and CMake from PATH, where the system's are too old. annobin is a plugin of the system's GCC.
+%bcond_with own_toolchain
+%if %{with own_toolchain}
+%undefine _annotated_build
+%endif
+
 # The provider finds the server's symbols at run time, and is not tested with link-time optimisation.
 %global _lto_cflags %{nil}
 %global __provides_exclude ^(liblockstep|lockstep_status)\\.so
@@ -17,7 +23,10 @@ Summary:        Synchronous multi-master replication for MariaDB
 License:        MIT AND GPL-2.0-only
 Source0:        lockstep.tar.gz
 
-BuildRequires:  gcc, cmake >= 3.20, ninja-build, protobuf-c-compiler, checkpolicy, policycoreutils
+%if %{without own_toolchain}
+BuildRequires:  gcc >= 16, cmake >= 4.4
+%endif
+BuildRequires:  binutils, glibc-devel, ninja-build, protobuf-c-compiler, checkpolicy, policycoreutils
 BuildRequires:  /usr/include/mysql/server/mysql/plugin.h, pkgconfig(libmariadb)
 BuildRequires:  pkgconfig(expat), pkgconfig(jansson), pkgconfig(libcurl), pkgconfig(libmicrohttpd), pkgconfig(libprotobuf-c)
 BuildRequires:  pkgconfig(libsystemd), pkgconfig(libuv), pkgconfig(libxxhash), pkgconfig(libzstd), pkgconfig(openssl), pkgconfig(zlib)

@@ -1,9 +1,11 @@
 # Builds the image of HEAD from our Dockerfile with podman. Nothing is pulled: a Debian root with mariadb-server takes the name
-# of MariaDB's official image, and the build has no network. Source it after roots.sh.
+# of MariaDB's official image, one with the toolchain that of micromamba's, and the build has no network.
+# Source it after roots.sh.
 #   MARIADB_ENTRYPOINT     docker-entrypoint.sh of the official image; otherwise base-entrypoint
 #   LS_IMAGE_STORE         a folder that keeps the images; if it has them, they are not built again
 RECIPE=scripts/examples/container
 IMAGE=localhost/lockstep:test
+IMAGE_PATH=PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
 LIMITS=(--ulimit "nofile=$(ulimit -Hn):$(ulimit -Hn)" --ulimit nproc=4096:4096)
 
 image_begin() {
@@ -33,20 +35,30 @@ make_base() {
     echo 'deb [trusted=yes] file:/mnt ./' >"$root/etc/apt/sources.list"
     echo force-unsafe-io >"$root/etc/dpkg/dpkg.cfg.d/no-sync"
     must rm -rf "$root"/var/lib/apt/lists/* "$root"/var/cache/apt/*.bin "$root"/var/lib/mysql/* "$root"/usr/share/{locale,doc}/*
-    printf 'cache_dir = /media\nbase_dir = /src\nhash_dir = false\nmax_size = 0\n' >"$root/etc/ccache.conf"
+    # ccache's direct mode does not see the files of #embed.
+    printf '%s\n' cache_dir=/media base_dir=/src hash_dir=false max_size=0 direct_mode=false 'compiler_check=%compiler% --version' \
+        >"$root/etc/ccache.conf"
     must install -d -m 1777 "$root/run/mysqld"
     must sed -i '/^bind-address/d; /^user /d; s/^#skip-name-resolve/skip-name-resolve/' "$root/etc/mysql/mariadb.conf.d/50-server.cnf"
     must sed -i '\,^!includedir /etc/mysql/conf.d,d' "$root/etc/mysql/mariadb.cnf"
     echo '!includedir /etc/mysql/conf.d/' >>"$root/etc/mysql/mariadb.cnf"
     must install "${MARIADB_ENTRYPOINT:-$LS_ROOT/test/packaging/base-entrypoint}" "$root/usr/local/bin/docker-entrypoint.sh"
     tar -C "$root" -c . | podman import --quiet --change ENV=MARIADB_VERSION=debian --change ENV=LANG=C.UTF-8 \
-        --change ENV=PATH=/usr/lib/ccache:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin - localhost/mariadb:debian >/dev/null
+        --change ENV=CMAKE_C_COMPILER_LAUNCHER=ccache --change "ENV=$IMAGE_PATH" - localhost/mariadb:debian >/dev/null
+}
+
+make_toolchain_base() {
+    must root_copy "$BASE" toolchain
+    must quietly "$LS_ROOT/scripts/install-toolchain" --root "$LS_WORK/toolchain"
+    tar -C "$LS_WORK/toolchain" -c . | podman import --quiet --change "ENV=$IMAGE_PATH" - localhost/mambaorg/micromamba:2 >/dev/null &&
+        rm -rf "$LS_WORK/toolchain"
 }
 
 make_image() {
     local folder cache=() # this machine's compiler cache, if it has one
     podman image exists localhost/mariadb:debian || must make_base
     ! podman image exists $IMAGE || return 0
+    podman image exists localhost/mambaorg/micromamba:2 || must make_toolchain_base
     must git -c safe.directory='*' clone --quiet "$LS_ROOT" "$LS_WORK/source"
     if command -v ccache >/dev/null && folder=$(ccache --get-config cache_dir) && [ -d "$folder" ]; then
         cache=(--volume "$folder:/media")

@@ -3,8 +3,16 @@
 # docs/operating/containers.md describes the image.
 ARG MARIADB=10.11
 
-# The same image, so that the status plugin is built with the headers of the server that loads it.
+# MariaDB's image has no GCC 16 and CMake 4.4 to install. Only the next stage gets them.
+FROM mambaorg/micromamba:2 AS toolchain
+USER root
+COPY scripts/install-toolchain /scripts/
+COPY scripts/lib/base.sh /scripts/lib/
+RUN /scripts/install-toolchain
+
+# The same base as the result, so that the status plugin is built with the headers of the server that loads it.
 FROM mariadb:${MARIADB} AS build
+COPY --from=toolchain /opt/lockstep-toolchain /opt/lockstep-toolchain
 COPY . /src
 WORKDIR /src
 RUN apt-get update && apt-get install -y --no-install-recommends git && scripts/package
