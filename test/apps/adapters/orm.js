@@ -1,8 +1,8 @@
 // What the suites of knex and TypeORM share: checks, a load across a switchover, and one on three writers.
 "use strict";
-const fs = require("fs");
-const {setTimeout: sleep} = require("timers/promises");
-const {isDeepStrictEqual} = require("util");
+const fs = require("node:fs");
+const {setTimeout: sleep} = require("node:timers/promises");
+const {isDeepStrictEqual} = require("node:util");
 
 const AFTER_SWITCHOVER = 50;
 const SPREAD_ORDERS = 200;
@@ -14,7 +14,7 @@ function check(name, found, wanted) {
 }
 
 // Returns the number of the SQL error that the work ends with, or 0.
-const errorOf = work => work.then(() => 0, error => error.errno || error.message);
+const errorOf = work => work.then(() => 0, error => error.errno ?? error.message);
 
 // Places one order after the other, and returns the id that each got by its label. As an application would, it repeats
 // one whose connection was lost, unless that order exists.

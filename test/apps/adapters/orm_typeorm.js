@@ -23,7 +23,7 @@ async function connect(host, username) {
   return {
     source,
     place: async label => (await orders.save({label, items: [{label}, {label}]})).id,
-    find: async label => (await orders.findBy({label})).map(order => order.id)[0],
+    find: async label => (await orders.findOneBy({label}))?.id,
     list: async () => (await orders.find({relations: {items: true}, order: {id: "ASC"}}))
       .map(order => [order.id, order.label, order.items.map(item => item.label)]),
     close: () => source.destroy(),

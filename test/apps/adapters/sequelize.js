@@ -1,7 +1,7 @@
 // Inserts rows with Sequelize's bulkCreate(), which takes their ids to be consecutive, and then changes one of them.
 "use strict";
-const fs = require("fs");
-const {isDeepStrictEqual} = require("util");
+const fs = require("node:fs");
+const {isDeepStrictEqual} = require("node:util");
 const {DataTypes, Sequelize} = require("sequelize");
 
 function check(name, found, wanted) {

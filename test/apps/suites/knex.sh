@@ -6,6 +6,6 @@ least=11
 converts=yes
 moves_writer=yes
 
-fetch() { from_npm knex@3.1.0 mysql2@3.14.1; }
+fetch() { from_npm knex@3.3.0 mysql2@3.27.0; }
 
 steps() { orm_steps orm_knex.js; }

@@ -2,6 +2,6 @@
 # After a bulk insert, Sequelize updates the right row.
 least=3
 
-fetch() { from_npm sequelize@6.37.7 mysql2@3.14.1; }
+fetch() { from_npm sequelize@6.37.8 mysql2@3.27.0; }
 
 steps() { app_sql -e "CREATE DATABASE sequelize" && app sh -c 'NODE_PATH=node_modules exec node "$APPS_ADAPTERS/sequelize.js"'; }

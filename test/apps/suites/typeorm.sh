@@ -5,6 +5,6 @@
 least=9
 moves_writer=yes
 
-fetch() { from_npm typeorm@0.3.25 reflect-metadata@0.2.2 mysql2@3.14.1; }
+fetch() { from_npm typeorm@1.1.4 mysql2@3.27.0; }
 
 steps() { orm_steps orm_typeorm.js; }
