@@ -50,7 +50,7 @@ function plotOptions(kind, onCursor) {
         hooks: { setCursor: [onCursor] },
         scales: {
             x: { time: true, auto: false },
-            y: { range: (_, __, max) => [0, kind.top === 100 ? 100 : Math.max(kind.top, (max || 0) * 1.15)] },
+            y: { range: (_, __, max) => [0, kind.top === 100 ? 100 : Math.max(kind.top, (max ?? 0) * 1.15)] },
         },
         axes: [
             { ...axis, size: 20, space: 64, grid: { show: false }, incrs: [20, 30, 60, 120, 300, 600],
@@ -92,26 +92,27 @@ function isolatedPoints(plot, series) {
 }
 
 class Chart {
+    /** @type {Point[]} */
+    points = [];
+    /**
+     * The latest point, if it is current.
+     * @type {Point | undefined}
+     */
+    current;
+    /**
+     * The time of the point that the keyboard has chosen.
+     * @type {number | null}
+     */
+    chosen = null;
+    when = html("small", {});
+    figures = html("dl", {});
+
     /**
      * @param {Kind} kind
      * @param {HTMLElement} parent
      */
     constructor(kind, parent) {
         this.kind = kind;
-        /** @type {Point[]} */
-        this.points = [];
-        /**
-         * The latest point, if it is current.
-         * @type {Point | undefined}
-         */
-        this.current = undefined;
-        /**
-         * The time of the point that the keyboard has chosen.
-         * @type {number | null}
-         */
-        this.chosen = null;
-        this.when = html("small", {});
-        this.figures = html("dl", {});
         const area = html("div", { class: "plot", tabindex: 0, role: "group",
             "aria-label": `Chart of ${kind.title}. The left and right arrow keys read earlier values.` });
         parent.append(html("article", { class: "card", id: kind.id },
@@ -142,18 +143,18 @@ class Chart {
 
     /** @param {Point | undefined} point undefined returns to the present */
     choose(point) {
-        this.chosen = point ? point.time : null;
+        this.chosen = point?.time ?? null;
         this.plot.setCursor({ left: point ? this.plot.valToPos(point.time, "x") : -10, top: 0 });
     }
 
     showFigures() {
         const index = this.plot.cursor.idx;
         const earlier = this.points.find((p, i) => (this.chosen === null ? i === index : p.time === this.chosen));
-        const point = earlier || this.current;
+        const point = earlier ?? this.current;
         update(this.when, earlier ? `at ${clock(earlier.time)}` : this.kind.unit);
         this.when.classList.toggle("earlier", Boolean(earlier));
         update(this.figures, ...this.kind.series.map(([key, label], i) => html("div", { class: `series${i}` },
-            html("dt", {}, label), html("dd", {}, this.kind.format(point ? point[key] : null)))));
+            html("dt", {}, label), html("dd", {}, this.kind.format(point?.[key] ?? null)))));
     }
 
     /**
@@ -161,9 +162,9 @@ class Chart {
      * @param {number} span seconds
      */
     show(view, span) {
-        const end = Math.max(view.now - 1, ...view.points.slice(-1).map((p) => p.time));
+        const end = Math.max(view.now - 1, view.points.at(-1)?.time ?? 0);
         this.points = view.points.filter((p) => p.time >= end - span);
-        this.current = view.contact === "live" ? this.points[this.points.length - 1] : undefined;
+        this.current = view.contact === "live" ? this.points.at(-1) : undefined;
         this.plot.batch(() => {
             const columns = this.kind.series.map(([key]) => this.points.map((p) => p[key]));
             this.plot.setData([this.points.map((p) => p.time), ...columns], false);

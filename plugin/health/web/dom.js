@@ -70,7 +70,7 @@ function copyAttributes(element, model) {
     for (const name of element.getAttributeNames().filter((old) => !model.hasAttribute(old))) {
         element.removeAttribute(name);
     }
-    for (const { name, value } of Array.from(model.attributes)) {
+    for (const { name, value } of model.attributes) {
         element.setAttribute(name, value);
     }
 }
@@ -91,7 +91,7 @@ export function update(parent, ...children) {
             return;
         } else if (old instanceof Element && node instanceof Element && old.tagName === node.tagName) {
             copyAttributes(old, node);
-            update(old, ...Array.from(node.childNodes));
+            update(old, ...node.childNodes);
         } else {
             old.replaceWith(node);
         }

@@ -4,8 +4,8 @@ import { clock, duration, sentence } from "./format.js";
 
 /** @param {View} view */
 export function nodeName(view) {
-    const self = view.listing && view.listing.members.find((member) => member.self);
-    return (view.known && view.known.node) || (self && self.name) || "this node";
+    const self = view.listing?.members.find((member) => member.self);
+    return view.known?.node || self?.name || "this node";
 }
 
 /**
@@ -41,7 +41,7 @@ function noAnswer(view) {
  */
 export function findings(view) {
     const { report } = view;
-    if (report === null || !report.answers) {
+    if (!report?.answers) {
         return [noAnswer(view)];
     }
     if (report.summary) {

@@ -61,9 +61,9 @@ function latency(before, after) {
  * @param {Report} after
  */
 function newConflicts(before, after) {
-    const earlier = new Map(Object.entries(before.conflicts || {}));
-    return new Map(Object.entries(after.conflicts || {})
-        .map(([table, n]) => /** @type {[string, number]} */ ([table, n - (earlier.get(table) || 0)]))
+    const earlier = new Map(Object.entries(before.conflicts ?? {}));
+    return new Map(Object.entries(after.conflicts ?? {})
+        .map(([table, n]) => /** @type {[string, number]} */ ([table, n - (earlier.get(table) ?? 0)]))
         .filter(([, n]) => n > 0));
 }
 
@@ -72,11 +72,9 @@ function lags(report) {
     if (report.members_stale) { // a paused node does not know how far the cluster is
         return { localLag: null, worstLag: null };
     }
-    const known = (report.member_rows || []).flatMap((m) => (m.stale || m.lag === undefined ? [] : [m.lag]));
-    const queue = report.receive_queue === undefined ? null : report.receive_queue;
-    const behind = growth(report.last_committed, report.ordered_seqno);
-    const localLag = behind === null ? queue : behind;
-    return { localLag, worstLag: known.length > 0 ? Math.max(localLag || 0, ...known) : null };
+    const known = (report.member_rows ?? []).flatMap((m) => (m.stale || m.lag === undefined ? [] : [m.lag]));
+    const localLag = growth(report.last_committed, report.ordered_seqno) ?? report.receive_queue ?? null;
+    return { localLag, worstLag: known.length > 0 ? Math.max(localLag ?? 0, ...known) : null };
 }
 
 /**
@@ -101,7 +99,7 @@ function between(before, after, seconds, time) {
     /** @param {number | null} amount */
     const rate = (amount) => (amount === null ? null : amount / seconds);
     /** @param {Report} report */
-    const seqno = (report) => (report.ordered_seqno === undefined ? report.last_committed : report.ordered_seqno);
+    const seqno = (report) => report.ordered_seqno ?? report.last_committed;
     const pausedNs = rate(growth(before.flow_control_paused_ns, after.flow_control_paused_ns));
     // The seqno of a joiner or a paused donor does not follow the cluster's.
     const following = [before, after].every((report) => report.state !== "Joining" && !report.members_stale);
@@ -117,19 +115,17 @@ function between(before, after, seconds, time) {
 }
 
 export class History {
-    constructor() {
-        /** @type {Report | null} */
-        this.report = null;
-        this.reportTime = 0;
-        /** @type {Report | null} */
-        this.known = null;
-        this.knownTime = 0;
-        /** @type {Listing | null} */
-        this.listing = null;
-        this.lacksPast = false;
-        /** @type {Point[]} */
-        this.points = [];
-    }
+    /** @type {Report | null} */
+    report = null;
+    reportTime = 0;
+    /** @type {Report | null} */
+    known = null;
+    knownTime = 0;
+    /** @type {Listing | null} */
+    listing = null;
+    lacksPast = false;
+    /** @type {Point[]} */
+    points = [];
 
     /**
      * Takes the node's records of the time before the page was opened. They give points, and are never current.
@@ -142,7 +138,7 @@ export class History {
         records.forEach(({ age_ms: age, report }) => past.add(report, time - age / 1000));
         if (past.known !== null && (this.known === null || past.known.node === this.known.node)) {
             // The first own point is a gap, since it has no report before it.
-            const own = this.points.slice(1), begin = own.length > 0 ? own[0].time : time;
+            const own = this.points.slice(1), begin = own[0]?.time ?? time;
             this.points = [...past.points.filter((p) => p.time < begin), ...own];
         }
     }
@@ -153,16 +149,16 @@ export class History {
      */
     add(report, time) {
         // A load balancer in front of the health port may answer from another node.
-        if (report !== null && report.answers && this.known !== null && report.node !== this.known.node) {
+        if (report?.answers && this.known !== null && report.node !== this.known.node) {
             this.points = [];
             this.report = null;
         }
         this.addPoint(report, time);
-        if (report !== null && report.answers) {
+        if (report?.answers) {
             this.known = report;
             this.knownTime = time;
         }
-        const members = report && (report.answers ? report.member_rows : report.last_member_rows);
+        const members = report?.answers ? report.member_rows : report?.last_member_rows;
         if (report !== null && (members || report.answers)) {
             this.listing = members ? { members, port: report.health_port } : null;
         }

@@ -13,8 +13,7 @@ function isLoopback(host) {
  * @returns {string | null}
  */
 function hostOf(address) {
-    const match = /^(\w[\w.-]*|\[[\da-f:.]+\]):\d+$/i.exec(address || "");
-    return match === null ? null : match[1];
+    return address?.match(/^(\w[\w.-]*|\[[\da-f:.]+\]):\d+$/i)?.[1] ?? null;
 }
 
 /**

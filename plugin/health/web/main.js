@@ -32,15 +32,12 @@ function draw() {
  * @returns {Promise<any>} its JSON; null: no valid answer
  */
 async function fetchJson(route, timeoutMs) {
-    const abort = new AbortController();
-    const timer = setTimeout(() => abort.abort(), timeoutMs);
+    const signal = AbortSignal.timeout(timeoutMs);
     try {
-        const answer = await fetch(route, { cache: "no-store", headers: credentials(), signal: abort.signal });
+        const answer = await fetch(route, { cache: "no-store", headers: credentials(), signal });
         return await answer.json();
-    } catch (error) {
+    } catch {
         return null;
-    } finally {
-        clearTimeout(timer);
     }
 }
 
@@ -50,7 +47,7 @@ async function fetchJson(route, timeoutMs) {
  */
 async function request() {
     const body = await fetchJson("health", TIMEOUT_MS);
-    return body !== null && typeof body.answers === "boolean" && Array.isArray(body.problems) ? body : null;
+    return typeof body?.answers === "boolean" && Array.isArray(body.problems) ? body : null;
 }
 
 async function loadPast() {

@@ -33,9 +33,9 @@ const STATES = [["no-provider", "Not replicating"], ["stuck", "Stalled"], ["stal
  * @returns {{ level: Level, state: string }}
  */
 function judge(member, { report }) {
-    const own = (report ? report.problems : []).filter(({ node, level }) => node === member.name && level !== "note");
+    const own = (report?.problems ?? []).filter(({ node, level }) => node === member.name && level !== "note");
     const named = STATES.find(([code]) => own.some((problem) => problem.code === code));
-    const state = member.stalled ? "Stalled" : named ? named[1] : member.state;
+    const state = member.stalled ? "Stalled" : named?.[1] ?? member.state;
     if (member.stalled || state === "Error" || own.some(({ level }) => level === "error")) {
         return { level: "bad", state };
     }
@@ -62,14 +62,14 @@ function describe(member, view) {
         const level = view.contact === "live" ? "bad" : "unknown";
         return { member, level, state: `Unreachable${silence}`, current: false, link: "down" };
     }
-    if (member.stale && member.self && view.report !== null && view.report.state) {
+    if (member.stale && member.self && view.report?.state) {
         const { level, state } = judge({ ...member, state: view.report.state }, view);
         return { member, level: level === "good" ? "warning" : level, state, current: false, link: "up" };
     }
     if (member.stale || view.contact !== "live") {
         return { member, level: "unknown", state: "Unknown", current: false, link: "up" };
     }
-    const drained = member.drained || (member.self && view.report !== null && view.report.disabled);
+    const drained = member.drained || (member.self && view.report?.disabled);
     const { level, state } = judge(member, view);
     return { member, level, state: state + (drained ? ", drained" : ""), current: true, link: "up" };
 }
@@ -87,7 +87,7 @@ function describeMissing({ name, reason, arbitrator, replica, site, disks = [] }
     }
     const full = reason !== "stopped" && reason !== "evicted" && disks.some((disk) => disk.full);
     return { member, level: reason === "failed" && !replica ? "bad" : "warning",
-        state: full ? "Disk full" : ABSENCES.get(reason) || "Missing", current: false, link: "none" };
+        state: full ? "Disk full" : ABSENCES.get(reason) ?? "Missing", current: false, link: "none" };
 }
 
 /**
@@ -95,8 +95,8 @@ function describeMissing({ name, reason, arbitrator, replica, site, disks = [] }
  * @returns {Shown[]}
  */
 function describeAll(view) {
-    const rows = view.listing ? view.listing.members : [];
-    const missing = (view.known && view.known.missing) || [];
+    const rows = view.listing?.members ?? [];
+    const missing = view.known?.missing ?? [];
     return [...rows.map((member) => describe({ ...member, role: roleOf(member, view) }, view)),
         ...missing.map((m) => describeMissing(m, view))]
         .sort((a, b) => a.member.name.localeCompare(b.member.name, "en", { numeric: true }));
@@ -108,7 +108,7 @@ function describeAll(view) {
  * @param {View} view
  */
 function roleOf({ role = "", writer }, view) {
-    const namesWriter = view.known !== null && view.known.writer_name !== undefined;
+    const namesWriter = view.known?.writer_name !== undefined;
     if (writer || (role === "leader" && !namesWriter)) {
         return "writer";
     }
@@ -243,7 +243,7 @@ function note(all, view) {
     if (all.length === 0) {
         return "";
     }
-    if (view.contact !== "live" || (view.report !== null && view.report.members_stale)) {
+    if (view.contact !== "live" || view.report?.members_stale) {
         return "last known list";
     }
     return all.length > 1 ? `as ${nodeName(view)} sees them` : "";
@@ -251,7 +251,7 @@ function note(all, view) {
 
 /** @param {View} view */
 function lastMove({ contact, report }) {
-    if (contact !== "live" || report === null || !report.writer_name || !report.writer_reason) {
+    if (contact !== "live" || !report?.writer_name || !report.writer_reason) {
         return "";
     }
     const time = report.writer_since ? ` (at ${moment(report.writer_since, Date.now() / 1000)})` : "";
@@ -263,13 +263,13 @@ function lastMove({ contact, report }) {
  * @param {View} view
  */
 function withPages(all, { listing }) {
-    const pages = links(all.map(({ member }) => member), location.hostname, listing ? listing.port : undefined);
+    const pages = links(all.map(({ member }) => member), location.hostname, listing?.port);
     return all.map((shown, i) => ({ ...shown, page: pages[i] }));
 }
 
 /** @param {Shown[]} all */
 function tunnels(all) {
-    const commands = all.flatMap(({ page }) => (page && page.tunnel ? [html("code", {}, page.tunnel)] : []));
+    const commands = all.flatMap(({ page }) => (page?.tunnel ? [html("code", {}, page.tunnel)] : []));
     return commands.length === 0 ? [] :
         [html("p", {}, "This page has come through a tunnel, and its links need one to each node:"), ...commands];
 }
@@ -284,7 +284,7 @@ export function showMembers(view) {
         update(byId("members"), picture(all, view), table(all, view));
     } else if (view.contact === "live") {
         update(byId("members"), html("p", { class: "empty" },
-            `The cluster has ${count(view.known && view.known.cluster_size)} members. `,
+            `The cluster has ${count(view.known?.cluster_size)} members. `,
             "Their states need the Lockstep provider and plugin-load-add = lockstep_status."));
     } else {
         update(byId("members"), html("p", { class: "empty" }, "Not known."));

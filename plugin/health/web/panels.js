@@ -9,7 +9,7 @@ import { recent } from "./history.js";
  * @param {View} view
  */
 function answered(view) {
-    return view.report !== null && view.report.answers ? view.report : null;
+    return view.report?.answers ? view.report : null;
 }
 
 /** @param {string} text */
@@ -26,13 +26,13 @@ const WHY_HIDDEN = {
 
 /** @param {View} view */
 export function showHeader(view) {
-    const cluster = view.known && view.known.cluster_name;
+    const cluster = view.known?.cluster_name;
     update(byId("source"), cluster ? html("b", {}, cluster) : null, ` seen from ${nodeName(view)}`);
     const fresh = answered(view) !== null;
     const last = view.known === null ? "No data" : `No data since ${clock(view.knownTime)}`;
     update(byId("updated"), html("span", { class: `state ${fresh ? "good" : "bad"}` },
         fresh ? `Updated ${clock(view.knownTime)}` : last));
-    update(byId("token"), WHY_HIDDEN[(view.known && view.known.token) || ""] || null);
+    update(byId("token"), WHY_HIDDEN[view.known?.token ?? ""] ?? null);
     update(byId("charts-note"), view.lacksPast ? "earlier figures have not arrived; asking again" : null);
     document.body.dataset.contact = view.contact;
 }
@@ -121,11 +121,10 @@ function transferTask(transfer, joiner) {
 /** @param {View} view */
 export function showWork(view) {
     /** @type {Partial<Report>} */
-    const { transfer, long_ddl: ddl, ddl_builds: builds, member_rows: members = [] } = answered(view) || {};
+    const { transfer, long_ddl: ddl, ddl_builds: builds, member_rows: members = [] } = answered(view) ?? {};
     const others = members.flatMap((m) => (
-        m.transfer && m.transfer.role === "joiner" && !(transfer && transfer.peer === m.name) ?
-            [transferTask(m.transfer, m.name)] : []));
-    const tasks = [ddl ? blockingTask(ddl) : null, ...(builds || []).map(buildTask),
+        m.transfer?.role === "joiner" && transfer?.peer !== m.name ? [transferTask(m.transfer, m.name)] : []));
+    const tasks = [ddl ? blockingTask(ddl) : null, ...(builds ?? []).map(buildTask),
         transfer ? transferTask(transfer) : null, ...others];
     byId("running").hidden = !tasks.some(Boolean);
     update(byId("work"), ...tasks);
@@ -134,7 +133,7 @@ export function showWork(view) {
 /** @param {View} view */
 export function showJobs(view) {
     /** @type {Partial<Report>} */
-    const { jobs = {}, undo_window_seconds: undo } = answered(view) || {};
+    const { jobs = {}, undo_window_seconds: undo } = answered(view) ?? {};
     const lines = Object.values(jobs).flatMap(({ summary }) => (summary ? [html("p", {}, `${summary}.`)] : []));
     if (undo !== undefined) {
         lines.push(html("p", {}, `Undo reaches back ${duration(undo)} on this node.`));
@@ -150,7 +149,7 @@ export function showJobs(view) {
 function conflictTable(conflicts, points) {
     const seconds = points.length > 0 ? Math.round(points[points.length - 1].time - points[0].time) : 0;
     /** @param {string} table */
-    const recently = (table) => points.reduce((n, p) => n + (p.conflicts.get(table) || 0), 0);
+    const recently = (table) => points.reduce((n, p) => n + (p.conflicts.get(table) ?? 0), 0);
     const rows = Object.entries(conflicts)
         .map(([table, total]) => ({ table, total, last: recently(table) }))
         .sort((a, b) => b.total - a.total || a.table.localeCompare(b.table));
@@ -170,7 +169,7 @@ function conflictTable(conflicts, points) {
 export function showConflicts(view) {
     const report = answered(view);
     update(byId("conflicts-note"), `lost on ${nodeName(view)}`);
-    if (report === null || !report.conflicts) {
+    if (!report?.conflicts) {
         update(byId("conflicts"), empty("Not known."));
     } else if (Object.keys(report.conflicts).length === 0) {
         update(byId("conflicts"), empty(`No transaction has lost a conflict on ${nodeName(view)}. ` +
@@ -186,14 +185,14 @@ export function showConflicts(view) {
  */
 export function showEvents(view) {
     // Where the writer has events of its own, an election is nothing to an operator.
-    const hidden = view.known && view.known.writer_reason ? "leader" : "";
-    const events = view.known && view.known.events && view.known.events.filter(({ kind }) => kind !== hidden);
+    const hidden = view.known?.writer_reason ? "leader" : "";
+    const events = view.known?.events?.filter(({ kind }) => kind !== hidden);
     update(byId("events-note"), events && answered(view) === null ? `until ${clock(view.knownTime)}` : "");
     if (!events || events.length === 0) {
         update(byId("events"), empty(events ? "No events." : "Not known."));
         return;
     }
-    update(byId("events"), html("ol", {}, ...[...events].reverse().map((event) => html("li", {},
+    update(byId("events"), html("ol", {}, ...events.toReversed().map((event) => html("li", {},
         html("time", {}, moment(event.time_ms / 1000, view.now)),
         html("span", { class: event.level === "warning" ? "state warning" : "" }, event.text)))));
 }

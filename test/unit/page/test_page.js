@@ -24,7 +24,7 @@ function viewAfter(reports, later = 0) {
 }
 
 const titles = (...reports) => findings(viewAfter(reports)).map((found) => `${found.level}: ${found.title}`);
-const lastPoint = (...reports) => viewAfter(reports).points[reports.length - 1];
+const lastPoint = (...reports) => viewAfter(reports).points.at(-1);
 
 test("rates use the server's clock", () => {
     const point = lastPoint(report({ time_ms: 0, ordered_seqno: 10, local_commits: 1, flow_control_paused_ns: 0 }),
