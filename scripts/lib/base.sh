@@ -4,10 +4,10 @@
 LS_ROOT=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
 PATH=$PATH:/usr/local/sbin:/usr/sbin:/sbin # plain su leaves them out
 
-# Where scripts/install-toolchain puts the compiler and CMake, if the system's are too old.
+# Where scripts/install-toolchain puts the compiler and CMake, if the system's are too old. Node.js lies beside them.
 DEFAULT_TOOLCHAIN=/opt/lockstep-toolchain
 : "${LS_TOOLCHAIN:=$DEFAULT_TOOLCHAIN}"
-[[ $PATH = "$LS_TOOLCHAIN/bin:"* ]] || PATH=$LS_TOOLCHAIN/bin:$PATH
+[[ $PATH = "$LS_TOOLCHAIN/bin:$LS_TOOLCHAIN-node/bin:"* ]] || PATH=$LS_TOOLCHAIN/bin:$LS_TOOLCHAIN-node/bin:$PATH
 
 say() { printf '%s\n' "$*"; }
 warn() { printf '%s\n' "$*" >&2; }

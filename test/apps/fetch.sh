@@ -42,10 +42,7 @@ from_package() {
 }
 
 # from_npm PACKAGE@VERSION...
-from_npm() {
-    command -v npm >/dev/null || "$LS_ROOT/scripts/install-deps" packages npm || return 1
-    quietly npm install --prefix . --ignore-scripts --no-audit --no-fund "$@"
-}
+from_npm() { quietly npm install --prefix . --ignore-scripts --no-audit --no-fund "$@"; }
 
 # Installs the packages of the suite that is loaded, and fetches it unless the cache has it.
 # shellcheck disable=SC2154 # the suite's variables
@@ -54,6 +51,7 @@ suite_install() {
     [ ! -e "$CACHE" ] || [ -O "$CACHE" ] || die "$CACHE belongs to another user; remove it"
     mkdir -p "$CACHE" && quietly "$LS_ROOT/scripts/install-deps" packages "${packages[@]}" || return 1
     recipe=$(declare -f fetch && dpkg-query -W base-files "${packages[@]}")
+    [[ $recipe != *from_npm* ]] || "$LS_ROOT/scripts/install-toolchain" node || return 1
     (
         flock 8
         [ "$(cat "$folder/.fetched" 2>/dev/null)" != "$recipe" ] || exit 0

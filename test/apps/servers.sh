@@ -13,7 +13,9 @@ CLOSED_WHILE_IDLE=' ERROR 1158: .* : (null)$' # no statement has failed, and a s
 
 # The plugin sql_errlog also shows the errors that an application swallows.
 hosts_up() {
-    local i
+    local i node
+    # Node.js may be in a folder of which each host has its own, such as /root or /var/tmp.
+    ! node=$(node --print process.execPath 2>/dev/null) || ln -s "${node%/bin/*}" "$LS_WORK/mnt" || return 1
     mkdir "$LS_WORK/srv" && hosts_make "$CLIENTS" || return 1
     for i in 1 2 3 $SINGLE; do
         install -d -o mysql "$LS_WORK/db$i/${SQL_ERRORS%/*}" &&

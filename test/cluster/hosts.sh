@@ -8,8 +8,8 @@
 # server_up I, server_down I   start and stop MariaDB as an operator would
 #
 # Before hosts_make, HOST_ROOT[I] can name another Debian root for host I, and HOST_BUILD[I] a build that was made in it.
-# If they exist at a boot, $LS_WORK/dbI/disk.img becomes that host's /var/lib, log.img beside it its /var/lib/wslog, and
-# $LS_WORK/srv the /srv of all.
+# If they exist at a boot, $LS_WORK/dbI/disk.img becomes that host's /var/lib, log.img beside it its /var/lib/wslog,
+# $LS_WORK/srv the /srv of all, and the target of the link $LS_WORK/mnt their read-only /mnt.
 
 declare -A HOST_ROOT=() HOST_BUILD=()
 
@@ -42,6 +42,7 @@ for folder in var/lib var/log; do mount --bind "$dir/$folder" "$root/$folder"; d
 [ ! -e "$dir/disk.img" ] || mount -o loop "$dir/disk.img" "$root/var/lib"
 [ ! -e "$dir/log.img" ] || mount -o loop,X-mount.mkdir "$dir/log.img" "$root/var/lib/wslog"
 [ ! -d "$dir/../srv" ] || mount --bind "$dir/../srv" "$root/srv"
+[ ! -d "$dir/../mnt" ] || mount --bind -o ro "$dir/../mnt" "$root/mnt"
 mount --bind "$dir/home" "$root/root"
 for folder in run tmp var/tmp; do mount -t tmpfs tmpfs "$root/$folder"; done
 hostname "${dir##*/}"

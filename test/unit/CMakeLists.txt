@@ -164,11 +164,8 @@ ls_test(test_disks SOURCES health/test_disks.c LINK ls_problems ls_engine PkgCon
 ls_test(test_public SOURCES health/test_public.c LINK ls_problems PkgConfig::CMOCKA)
 ls_test(test_problems SOURCES health/test_problems.c LINK ls_health PkgConfig::CMOCKA)
 ls_test(test_verdict SOURCES health/test_verdict.c LINK ls_health PkgConfig::CMOCKA)
-find_program(NODE NAMES node nodejs DOC "Node.js, for the tests of the live page")
-if(NOT NODE) # it may be installed later, for the stage unit
-  set(NODE node)
-endif()
-add_test(NAME test_page COMMAND ${NODE} ${CMAKE_CURRENT_SOURCE_DIR}/page/test_page.js)
+# ctest searches PATH when it runs, because Node.js may be installed after the build.
+add_test(NAME test_page COMMAND node ${CMAKE_CURRENT_SOURCE_DIR}/page/test_page.js)
 ls_test(test_sampler SOURCES health/test_sampler.c LINK ls_health PkgConfig::CMOCKA)
 ls_test(test_version SOURCES status/test_version.c LINK PkgConfig::CMOCKA)
 add_dependencies(test_version lockstep_status)
