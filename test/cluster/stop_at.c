@@ -16,10 +16,7 @@
 
 static int steps; /* of one process: what is counted runs in one thread */
 
-static int (*next(const char *name))()
-{
-    return (int (*)())dlsym(RTLD_NEXT, name);
-}
+#define NEXT(function) ((typeof(&(function)))dlsym(RTLD_NEXT, #function))
 
 static void step(const char *what, const char *path)
 {
@@ -60,25 +57,25 @@ static void step_of_fd(const char *what, int fd)
 int fsync(int fd)
 {
     step_of_fd("fsync", fd);
-    return next("fsync")(fd);
+    return NEXT(fsync)(fd);
 }
 
 int fdatasync(int fd)
 {
     step_of_fd("fdatasync", fd);
-    return next("fdatasync")(fd);
+    return NEXT(fdatasync)(fd);
 }
 
 int rename(const char *from, const char *to)
 {
     step("rename", from);
-    return next("rename")(from, to);
+    return NEXT(rename)(from, to);
 }
 
 int unlink(const char *path)
 {
     step("unlink", path);
-    return next("unlink")(path);
+    return NEXT(unlink)(path);
 }
 
 int open64(const char *path, int flags, ...)
@@ -90,5 +87,5 @@ int open64(const char *path, int flags, ...)
     if ((flags & O_CREAT) != 0) {
         step("create", path);
     }
-    return next("open64")(path, flags, mode);
+    return NEXT(open64)(path, flags, mode);
 }
