@@ -1,39 +1,25 @@
 # Exploit mitigations for everything that is built: the provider parses network input inside the database server.
 # These flags stand before the builder's own (CFLAGS, LDFLAGS), so a distribution's choice overrides ours.
 # test/unit/check-hardening reads the result from the built files.
-include(CheckCCompilerFlag)
-include(CheckCSourceCompiles)
 include(CheckPIESupported)
 
 # Without this call CMAKE_POSITION_INDEPENDENT_CODE does not pass -pie to the linker.
 check_pie_supported()
 
-# Clang only warns about a flag that the target architecture lacks, hence -Werror.
-set(CMAKE_REQUIRED_FLAGS -Werror)
-set(hardening -fstack-protector-strong)
-check_c_compiler_flag(-fstack-clash-protection LS_HAVE_STACK_CLASH_PROTECTION)
-if(LS_HAVE_STACK_CLASH_PROTECTION)
-  string(APPEND hardening " -fstack-clash-protection")
-endif()
+set(hardening "-fstack-protector-strong -fstack-clash-protection")
 
 # _FORTIFY_SOURCE needs optimisation, hides accesses from the sanitizers, and must not be defined twice (by the
-# builder's flags, or by a compiler that has it as a default). The compiler is asked again at each configuration,
-# because the flags may have changed.
-string(TOUPPER "${CMAKE_BUILD_TYPE}" build_type)
-set(CMAKE_REQUIRED_FLAGS "${CMAKE_C_FLAGS_${build_type}}")
-unset(LS_ADD_FORTIFY CACHE)
+# builder's flags, or by a compiler that has it as a default).
 if(NOT LS_SANITIZE AND NOT CMAKE_C_FLAGS MATCHES "-fsanitize=")
-  set(CMAKE_REQUIRED_QUIET ON)
-  check_c_source_compiles("
+  set(CMAKE_TRY_COMPILE_CONFIGURATION ${CMAKE_BUILD_TYPE})
+  try_compile(add_fortify SOURCE_FROM_CONTENT fortify.c "
     #if !defined __OPTIMIZE__ || defined _FORTIFY_SOURCE
     #error not needed
     #endif
-    int main(void) { return 0; }" LS_ADD_FORTIFY)
-  unset(CMAKE_REQUIRED_QUIET)
-endif()
-unset(CMAKE_REQUIRED_FLAGS)
-if(LS_ADD_FORTIFY)
-  string(APPEND hardening " -D_FORTIFY_SOURCE=2")
+    int main(void) { return 0; }" NO_CACHE)
+  if(add_fortify)
+    string(APPEND hardening " -D_FORTIFY_SOURCE=2")
+  endif()
 endif()
 
 string(PREPEND CMAKE_C_FLAGS "${hardening} ")

@@ -7,7 +7,7 @@ ls_library(provider LINK ls_sql ls_binlog ls_problems ls_records ls_settings ls_
 add_library(lockstep SHARED provider.map)
 set_target_properties(lockstep PROPERTIES LINKER_LANGUAGE C LIBRARY_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}
                       LINK_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/provider.map)
-target_link_libraries(lockstep PRIVATE -Wl,--whole-archive ls_provider -Wl,--no-whole-archive)
+target_link_libraries(lockstep PRIVATE $<LINK_LIBRARY:WHOLE_ARCHIVE,ls_provider>)
 target_link_options(lockstep PRIVATE
                     -Wl,--version-script=${CMAKE_CURRENT_SOURCE_DIR}/provider.map -Wl,-z,now -Wl,-z,nodelete
                     $<$<STREQUAL:${LS_SANITIZE},>:-Wl,-z,defs>)
