@@ -13,7 +13,7 @@ from sqlclient import LIBRARY, Connection, SqlError  # noqa: E402
 RESET = "a reset of the connection"
 READ = "SELECT v FROM t.r"
 writer, gate, watcher = Connection(sys.argv[1]), Connection(sys.argv[2]), Connection(sys.argv[2])
-pool = ThreadPoolExecutor(1)
+pool = ThreadPoolExecutor(2)
 
 
 def run(link, statements):
@@ -43,6 +43,15 @@ def hold_back_ddl():
     return value
 
 
+def queue_lock() -> None:
+    """Leaves a LOCK TABLES waiting for the table, so that the applier will wait behind it."""
+    locker = Connection(sys.argv[2])
+    state = f"SELECT STATE FROM information_schema.PROCESSLIST WHERE ID = {run(locker, ['SELECT CONNECTION_ID()'])}"
+    done = pool.submit(run, locker, ["SET wsrep_sync_wait = 0", "LOCK TABLES t.r WRITE", "UNLOCK TABLES"])
+    while not done.done() and run(watcher, [state]) != "Waiting for table metadata lock":
+        time.sleep(0.01)
+
+
 def waits_begun():
     return int(watcher.execute("SHOW GLOBAL STATUS LIKE 'wsrep_causal_reads'")[0][1])
 
@@ -52,15 +61,34 @@ def report(statements, found, wanted):
         print(f"{'; '.join(statements)}: {found}, not {wanted}")
 
 
-def sees(*statements, before=(), hold=hold_back):
-    link = Connection(sys.argv[2])
-    run(link, before)
-    value, begun = hold(), waits_begun()
+def begin(link, statements):
+    """Returns the future answer once a statement waits."""
+    begun = waits_begun()
     answer = pool.submit(run, link, statements)
     while not answer.done() and waits_begun() == begun:
         time.sleep(0.01)
+    return answer
+
+
+def sees(*statements, before=(), hold=hold_back, meanwhile=lambda: None):
+    link = Connection(sys.argv[2])
+    run(link, before)
+    value = hold()
+    answer = begin(link, statements)
+    meanwhile()
     gate.execute("UNLOCK TABLES")
     report([*before, *statements], answer.result(), value)
+    link.close()
+
+
+def ends_at_kill(*statements):
+    link = Connection(sys.argv[2])
+    number = run(link, ["SELECT CONNECTION_ID()"])
+    hold_back()
+    answer = begin(link, statements)
+    watcher.execute(f"KILL QUERY {number}")
+    report(statements, str(answer.result(timeout=10)).partition(":")[0], "error 1317")
+    gate.execute("UNLOCK TABLES")
     link.close()
 
 
@@ -78,8 +106,8 @@ def never_waits(*statements, before=(), hold=hold_back):
 def waits_once(*statements):
     link = Connection(sys.argv[2])
     begun = waits_begun()
-    run(link, statements)
-    report(statements, f"{waits_begun() - begun} waits", "1 waits")
+    answer = str(run(link, statements))
+    report(statements, answer if answer.startswith("error") else f"{waits_begun() - begun} waits", "1 waits")
     link.close()
 
 
@@ -113,16 +141,22 @@ sees(RESET, f"SET @v = ({READ})", "SELECT @v")
 sees(f"CREATE TEMPORARY TABLE t.copy {READ}", "SET wsrep_sync_wait = 0", "SELECT v FROM t.copy")
 for start in [], [RESET], ["SET autocommit = 0"]:
     for read in READ, "SELECT v FROM t.w", "SELECT t.f() AS v":
-        sees(*start, f"CREATE OR REPLACE TABLE t.snapshot {read}", "SET wsrep_sync_wait = 0", "SELECT v FROM t.snapshot")
+        sees(*start, f"CREATE OR REPLACE TABLE t.kept {read}", "SET wsrep_sync_wait = 0", "SELECT v FROM t.kept")
 waits_once("CREATE TABLE t.constant SELECT 1 AS v", "CREATE TABLE t.joined SELECT v FROM t.own, t.r")
 for first in "INSERT INTO t.own VALUES ()", "DELETE FROM t.own", "SET @n = (SELECT COUNT(*) FROM t.own)":
     sees(first, READ, before=["SET autocommit = 0"])
 for start in [], [RESET]:
     for statement in ("UPDATE t.r SET v = v WHERE @v := v", "DELETE FROM t.r WHERE (@v := v) < 0",
-                      "INSERT INTO t.own SELECT NULL FROM t.r WHERE @v := v", f"REPLACE INTO t.own VALUES (@v := ({READ}))"):
+                      "INSERT INTO t.own SELECT NULL FROM t.r WHERE @v := v",
+                      f"REPLACE INTO t.own VALUES (@v := ({READ}))"):
         sees(*start, statement, "SELECT @v")
-for _ in range(3):
-    sees("UPDATE t.r SET v = v", READ, hold=hold_back_ddl)
+for start in [], [], [RESET]:
+    sees(*start, "UPDATE t.r SET v = v", READ, hold=hold_back_ddl)
+for start in [], [RESET]:
+    sees(*start, "UPDATE t.r SET v = v", READ, meanwhile=queue_lock)
+    ends_at_kill(*start, "UPDATE t.r SET v = v")
+waits_once(RESET, "UPDATE t.own, t.r SET v = v")
+waits_once("INSERT INTO t.orders VALUES (), (), ()")
 waits_once("SET @n = (SELECT COUNT(*) FROM t.own, t.r)")
 waits_once("SET autocommit = 0", "INSERT INTO t.own VALUES ()", "DELETE FROM t.own", f"SET @v = ({READ})", READ)
 waits_once("BEGIN", "INSERT INTO t.own VALUES ()", f"SET @v = ({READ})", READ)

@@ -10,6 +10,8 @@ test_begin
 must cluster_start 2
 must sql 1 "CREATE DATABASE t; USE t; CREATE TABLE gate (id SERIAL); CREATE TABLE own (id SERIAL); CREATE TABLE r (id INT PRIMARY KEY, v INT);
     INSERT INTO r VALUES (1, 0); CREATE VIEW w AS SELECT v FROM r; CREATE FUNCTION f() RETURNS INT READS SQL DATA RETURN (SELECT v FROM r);
+    CREATE TABLE orders (id SERIAL); CREATE TABLE stays (id INT, a DATE, b DATE, PERIOD FOR p (a, b), PRIMARY KEY (id, p WITHOUT OVERLAPS));
+    INSERT INTO stays VALUES (0, '2020-01-01', '2020-01-02'); CREATE TRIGGER books AFTER INSERT ON orders FOR EACH ROW UPDATE stays SET id = NEW.id;
     CREATE USER owner@localhost; GRANT ALL ON t.* TO owner@localhost"
 must client 1 --delimiter=// t -e "CREATE VIEW sys.of_user AS SELECT v FROM t.r// CREATE PROCEDURE keep(n INT) SET @v = n//
     CREATE PROCEDURE branch() BEGIN SET @v = 0; WHILE @v < (SELECT v FROM r) DO SET @v = @v + 1; END WHILE; END"

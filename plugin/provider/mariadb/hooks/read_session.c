@@ -43,8 +43,9 @@ static thread_local struct {
 
 /* The last SELECT on this thread has not waited, because of the tables that it names. */
 static thread_local bool is_exempt;
-/* The statement that is taking its tables on this thread has been checked at an earlier one. */
-static thread_local bool is_checked;
+/* The handler at which this thread's statement has waited, or NULL. A trigger can lock and unlock
+ * further ones for each row. */
+static thread_local const void *waited_at;
 /* The connection whose write on this thread has ended its wait, because an applier needs its locks.
  */
 static thread_local const void *blocker;
@@ -125,6 +126,42 @@ bool ls_read_session_needs_no_wait(void)
     return is_exempt;
 }
 
+/* ---- the end of a wait with metadata locks ---- */
+
+/* A write reads too: the rows that it matches, their parents, and keys that must be unique. With
+ * autocommit off, the first one also takes the place of BEGIN. */
+static bool is_unwaited_write(void *connection)
+{
+    const unsigned own_wait = ls_session_adds_rows() ? LS_WSREP_SYNC_WAIT_BEFORE_INSERT_REPLACE
+                                                     : LS_WSREP_SYNC_WAIT_BEFORE_UPDATE_DELETE;
+
+    return ls_session_command() == LS_COMMAND_ROWS && (own_setting(connection) & own_wait) == 0;
+}
+
+/* As after a BF abort, the server rolls the transaction back, and may repeat the statement. */
+static int yield(void *connection)
+{
+    ls_symbols.abort_self(connection);
+    ls_symbols.request_rollback(connection, true);
+    return LS_HA_ERR_LOCK_DEADLOCK;
+}
+
+/* Returns 0, or the handler's error. An applier that needs the locks aborts and kills the statement
+ * before it waits for them. One that is queued behind a LOCK TABLES does neither. */
+static int end_wait(void *connection, const void *handler, enum ls_read_wait result)
+{
+    if (result == LS_READ_CURRENT) {
+        waited_at = handler;
+        return 0;
+    }
+    if (result != LS_READ_BLOCKS &&
+        strcmp(ls_symbols.transaction_state(connection), "must_abort") != 0) {
+        return ls_server_is_killed() ? LS_HA_ERR_ABORTED_BY_USER : LS_HA_ERR_LOCK_WAIT_TIMEOUT;
+    }
+    blocker = is_unwaited_write(connection) ? connection : NULL;
+    return blocker != NULL ? yield(connection) : LS_HA_ERR_LOCK_DEADLOCK;
+}
+
 /* ---- a connection that was reset ---- */
 
 /* Returns the server's flag of a client's connection if a reset has cleared it, or else NULL. */
@@ -185,24 +222,14 @@ static int wait_after_reset(const struct ls_read_waiter *w, void *connection, co
         ls_symbols.has_priority(connection, 0) != 0) {
         return 0;
     }
-    if (asks_for(connection, kinds) && w->wait(waiter_ctx) != LS_READ_CURRENT) {
-        return LS_HA_ERR_LOCK_WAIT_TIMEOUT;
-    }
-    *flag = true;
-    return 0;
+    const int error =
+        asks_for(connection, kinds) ? end_wait(connection, handler, w->wait(waiter_ctx)) : 0;
+
+    *flag = error == 0;
+    return error;
 }
 
 /* ---- reads that are no SELECT ---- */
-
-/* A write reads too: the rows that it matches, their parents, and keys that must be unique. With
- * autocommit off, the first one also takes the place of BEGIN. */
-static bool is_unwaited_write(void *connection)
-{
-    const unsigned own_wait = ls_session_adds_rows() ? LS_WSREP_SYNC_WAIT_BEFORE_INSERT_REPLACE
-                                                     : LS_WSREP_SYNC_WAIT_BEFORE_UPDATE_DELETE;
-
-    return ls_session_command() == LS_COMMAND_ROWS && (own_setting(connection) & own_wait) == 0;
-}
 
 /* A view in sys can have any table. */
 static bool is_of_user(const void *handler)
@@ -225,27 +252,16 @@ static bool lacks_wait(void *connection, const void *handler)
 
 static int wait_before_rows(const struct ls_read_waiter *w, void *connection, const void *handler)
 {
-    if (is_checked || !lacks_wait(connection, handler)) {
+    if (waited_at != NULL || !lacks_wait(connection, handler)) {
         return 0;
     }
-    const enum ls_read_wait result =
-        w->has_current_lock(waiter_ctx) ? LS_READ_CURRENT : w->wait(waiter_ctx);
-
-    is_checked = result == LS_READ_CURRENT;
-    if (is_checked) {
-        return 0;
-    }
-    blocker = result == LS_READ_BLOCKS && is_unwaited_write(connection) ? connection : NULL;
-    /* An applier that needs the locks kills the statement too, but its client must see a conflict.
-     */
-    return result == LS_READ_BLOCKS ? LS_HA_ERR_LOCK_DEADLOCK
-           : ls_server_is_killed()  ? LS_HA_ERR_ABORTED_BY_USER
-                                    : LS_HA_ERR_LOCK_WAIT_TIMEOUT;
+    return end_wait(connection, handler,
+                    w->has_current_lock(waiter_ctx) ? LS_READ_CURRENT : w->wait(waiter_ctx));
 }
 
-void ls_read_session_unlock(void)
+void ls_read_session_unlock(const void *handler)
 {
-    is_checked = false;
+    waited_at = waited_at == handler ? NULL : waited_at;
 }
 
 /* ---- LOCK TABLES ---- */
@@ -311,9 +327,7 @@ static int check_locks(const struct ls_read_waiter *w, void *connection)
                     : result == LS_READ_BLOCKS ? YIELDED
                                                : UNCHECKED;
     if (result == LS_READ_BLOCKS) {
-        ls_symbols.abort_self(connection);
-        ls_symbols.request_rollback(connection, true);
-        return LS_HA_ERR_LOCK_DEADLOCK;
+        return yield(connection);
     }
     return result == LS_READ_CURRENT ? 0 : LS_HA_ERR_LOCK_WAIT_TIMEOUT;
 }

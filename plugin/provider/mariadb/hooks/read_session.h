@@ -42,7 +42,7 @@ void ls_read_session_watch(const struct ls_read_waiter *waiter, void *ctx);
  */
 int ls_read_session_lock(void *connection, const void *handler);
 /* For that hook, when the statement releases a table or has failed to take one. */
-void ls_read_session_unlock(void);
+void ls_read_session_unlock(const void *handler);
 /* That hook is in place. */
 void ls_read_session_sees_locks(void);
 /* Call it when the server releases a transaction, which may have sent a write-set. */

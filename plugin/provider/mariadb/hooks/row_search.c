@@ -289,7 +289,7 @@ static int lock(void *handler, void *connection, int type)
     search.handler = search.handler == handler ? NULL : search.handler;
     ls_sequence_locks_end();
     if (type == LS_F_UNLCK) {
-        ls_read_session_unlock();
+        ls_read_session_unlock(handler);
         ls_locked_handlers_remove(handler);
         return usual.lock(handler, connection, type);
     }
@@ -297,7 +297,7 @@ static int lock(void *handler, void *connection, int type)
     if (error == 0 && (error = usual.lock(handler, connection, type)) == 0) {
         ls_locked_handlers_add(handler);
     } else {
-        ls_read_session_unlock();
+        ls_read_session_unlock(handler);
     }
     return error;
 }
