@@ -53,6 +53,16 @@ for ignored in "0 7 7" "7 0 0" "7 7 0" "7 7 7"; do
     all_stay
 done
 
+must sql 1 "SET GLOBAL wsrep_ignore_apply_errors = 1"
+expect "a table exists already, and only its origin reports that" refused 1050 1 "CREATE TABLE t.twice (id INT)"
+all_stay
+must sql 1 "SET GLOBAL wsrep_ignore_apply_errors = 7"
+
+no_engine="SET default_storage_engine = SEQUENCE"
+expect "the session's default storage engine creates no table" refused 1005 1 "$no_engine; CREATE TABLE t.vain (c INT)"
+must run 1 "$no_engine; CREATE TABLE vain (id INT PRIMARY KEY) ENGINE=InnoDB; INSERT INTO vain VALUES (7)"
+everywhere "  on any node, so its name stays free" 7 "SELECT id FROM vain"
+
 must run 1 "SET wsrep_on = OFF, sql_log_bin = 0; CREATE TABLE lone AS SELECT * FROM twice"
 expect "DDL fails on a table that only its node has" refused 1062 1 "ALTER TABLE t.lone ADD UNIQUE (k)"
 all_stay

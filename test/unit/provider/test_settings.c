@@ -57,6 +57,25 @@ static void a_record_implies_the_defaults_of_its_kinds(void **state)
     free(bytes);
 }
 
+/* Or the other nodes would create a table that the origin cannot. */
+static void an_engine_that_creates_no_table_travels(void **state)
+{
+    static const struct ls_variables engine = {
+        1, {{"default_storage_engine", "VARCHAR", "InnoDB", "", LS_SETTINGS_OF_STATEMENTS}}};
+    const struct ls_variable_values session = {{"SEQUENCE"}}, global = {{"InnoDB"}};
+    struct ls_piece record = {};
+    void *bytes = ls_settings_encode(&engine, &session, LS_SETTINGS_OF_SESSION, 100, &record.len);
+
+    record.data = bytes;
+    assert_string_equal(ls_settings_value(record, &engine.list[0]), "SEQUENCE");
+    free(bytes);
+
+    struct ls_edit list = {};
+    ls_settings_append_unusual(&list, &engine, &session, &global);
+    assert_string_equal(list.text, "default_storage_engine=_latin1'SEQUENCE'");
+    free(list.text);
+}
+
 static void assert_spelt(size_t variable, const char *value, const char *wanted)
 {
     struct ls_edit list = {};
@@ -123,6 +142,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(an_unknown_variable_travels),
         cmocka_unit_test(a_record_implies_the_defaults_of_its_kinds),
+        cmocka_unit_test(an_engine_that_creates_no_table_travels),
         cmocka_unit_test(a_value_becomes_one_literal_that_this_server_takes),
         cmocka_unit_test(a_record_leaves_its_event_as_it_was),
         cmocka_unit_test(only_a_filter_of_a_named_source_passes),

@@ -178,7 +178,7 @@ struct ls_ddl_ending ls_evidence_after(struct ls_provider *p, const struct ls_lo
     }
     const bool may_be_of_build = (t->flags & LS_WS_BUILT) != 0 && !ls_refusal_is_of_swap(e.error);
     const bool by_own_rows = ls_ddl_has_failed_by_own_rows(&t->run, e.error);
-    e.incidental = ls_ddl_is_incidental(e.error) && !by_own_rows && !ls_session_creates_in_vain();
+    e.incidental = ls_ddl_is_incidental(e.error) && !by_own_rows;
     e.change =
         (e.refused || by_own_rows || may_be_of_build) && held ? change_of(p, t) : LS_CHANGE_UNKNOWN;
     e.passed = e.passed && !by_own_rows;

@@ -98,13 +98,6 @@ static void append(struct ls_edit *list, const char *text)
     ls_edit_append(list, text, strlen(text));
 }
 
-/* This storage engine creates no table, so the statement fails on its origin and is reported as a
- * mismatch. MariaDB's test MDEV-30764 relies on its success on the other nodes. */
-static bool creates_no_table(const struct ls_variable *v, const char *value)
-{
-    return strcmp(v->name, "default_storage_engine") == 0 && strcmp(value, "SEQUENCE") == 0;
-}
-
 void *ls_settings_encode(const struct ls_variables *all, const struct ls_variable_values *values,
                          unsigned kinds, size_t most, size_t *size)
 {
@@ -116,7 +109,6 @@ void *ls_settings_encode(const struct ls_variables *all, const struct ls_variabl
         const char *value = values->of[i];
 
         if ((v->kind & kinds) != 0 && value != NULL && strcmp(value, v->stock) != 0 &&
-            !creates_no_table(v, value) &&
             record.len + strlen(v->name) + sizeof("=") + strlen(value) <= most) {
             append(&record, v->name);
             append(&record, "=");
@@ -235,7 +227,7 @@ void ls_settings_append_unusual(struct ls_edit *list, const struct ls_variables 
         if (v->kind != LS_SETTINGS_OF_SERVER && own != NULL && global->of[i] != NULL &&
             (strcmp(own, global->of[i]) != 0 ||
              (strcmp(own, v->stock) != 0 && is_listed(seldom_changed, v->name))) &&
-            is_listed(in_every_series, v->name) && !creates_no_table(v, own)) {
+            is_listed(in_every_series, v->name)) {
             (void)ls_settings_append(list, v, own);
         }
     }

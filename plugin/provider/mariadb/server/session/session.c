@@ -524,11 +524,6 @@ bool ls_session_copies_tables(void)
     return value != NULL && strcmp(value, "COPY") == 0;
 }
 
-bool ls_session_creates_in_vain(void)
-{
-    return ls_session_creates_table() && strcmp(ls_session_default_engine(), "SEQUENCE") == 0;
-}
-
 const char *ls_session_default_engine(void)
 {
     const char *name = text_of(default_engine, "default_storage_engine");

@@ -108,8 +108,6 @@ const char *ls_session_collations(void);
 bool ls_session_prefers_old_passwords(bool *prefers);
 /* alter_algorithm is COPY. */
 bool ls_session_copies_tables(void);
-/* CREATE TABLE, with a default engine that creates none and does not travel. */
-bool ls_session_creates_in_vain(void);
 /* Returns default_storage_engine, or "" if it is unknown. */
 const char *ls_session_default_engine(void);
 /* enforce_storage_engine is InnoDB. */
