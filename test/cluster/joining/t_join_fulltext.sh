@@ -29,3 +29,8 @@ node_kill 2
 must node_start 2
 must sql 1 "INSERT INTO t.\`a-b\` VALUES (9, 'newest', '')"
 expect_same "a node that has crashed finds the next row" 9 "$(finds 2 a-b newest)"
+
+must node_stop 2
+log_mark 2
+must node_start 2 --skip-innodb-ft-deleted
+expect "a node that lacks a plugin for the check names it" log_adds 2 "Cannot check the full-text index .* needs the plugins .*INNODB_FT_DELETED"

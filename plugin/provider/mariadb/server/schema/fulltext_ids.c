@@ -127,8 +127,13 @@ static void free_up(const struct table *t)
     if (d.error != 0) {
         ls_warn("Cannot check the full-text index of %s (error %u). After a crash or an SST, "
                 "searches on this node can miss its next rows. Rebuild the index: ALTER TABLE %s "
-                "FORCE",
-                t->quoted, d.error, t->quoted);
+                "FORCE%s",
+                t->quoted, d.error, t->quoted,
+                d.error == LS_ER_UNKNOWN_TABLE
+                    ? ". The check needs the plugins INNODB_FT_CONFIG, INNODB_FT_DELETED, "
+                      "INNODB_FT_INDEX_CACHE and INNODB_SYS_FIELDS, so remove the options that "
+                      "turn them off"
+                    : "");
     }
 }
 
