@@ -46,17 +46,21 @@ expect_same "one to a temporary table is not" 1 "$(client 1 --user=guest -Ne "SE
 must sql 1 "SET GLOBAL wsrep_on = OFF"
 must session_open early 1
 must session early "SET @opened = 1"
-# This connection is never idle before its write, so nothing has closed it.
-answer=$(client 1 --delimiter=// -e \
-    "BEGIN NOT ATOMIC WHILE NOT @@GLOBAL.wsrep_on DO DO SLEEP(0.05); END WHILE; INSERT INTO t.k VALUES ('outside'); END//" 2>&1 &
+# write_once_on [STATEMENT]: this connection is never idle between the switch and its write, so nothing has closed it.
+write_once_on() {
+    client 1 --delimiter=// -e \
+        "${1:-DO 0}// BEGIN NOT ATOMIC WHILE NOT @@GLOBAL.wsrep_on DO DO SLEEP(0.05); END WHILE; INSERT INTO t.k VALUES ('outside'); END//" 2>&1 &
     is_waiting() { [ "$(sql 1 "SELECT COUNT(*) FROM information_schema.PROCESSLIST WHERE STATE = 'User sleep'")" = 1 ]; }
     wait_until 20 is_waiting && sql 1 "SET GLOBAL wsrep_on = ON"
-    wait)
+    wait
+}
+answer=$(write_once_on)
 expect "a connection that was opened while the global wsrep_on was off cannot write" grep -q "Write from a new connection" <<<"$answer"
 if [ "${PATCHES:-}" != no ]; then
     expect "  and an idle one is closed" wait_until 20 log_adds 1 "Closed connection [0-9]+: it was opened while the global wsrep_on was off"
     is_alone() { [ "$(sql 1 "SELECT COUNT(*) FROM information_schema.PROCESSLIST WHERE USER = 'root'")" = 1 ]; }
     expect "  for good" wait_until 20 is_alone
 fi
+expect "nor can the one that has turned it off" grep -q "has turned that off" <<<"$(write_once_on "SET GLOBAL wsrep_on = OFF")"
 must wait_until 20 sql 1 "INSERT INTO t.k VALUES ('new connection')"
 expect "the nodes are equal" tables_equal "1 2" t.k

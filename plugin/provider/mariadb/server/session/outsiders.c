@@ -26,7 +26,7 @@
 static const char refusal[] =
     "Refused, and no node has changed. The server would not replicate this write, because it comes "
     "from init_connect or init_slave, or from a connection that was opened while the global "
-    "wsrep_on was off. Write from a new connection";
+    "wsrep_on was off, or has turned that off. Write from a new connection";
 
 static ls_mutex lock = LS_MUTEX_STATIC;
 static struct {
@@ -125,8 +125,8 @@ static void close_connection(uint64_t id)
 
     snprintf(text, sizeof(text), "KILL CONNECTION %llu", (unsigned long long)id);
     if (ls_local_sql_ask(text, LS_HURRIED, NULL, NULL) == 0) {
-        ls_info("Closed connection %llu: it was opened while the global wsrep_on was off, so its "
-                "writes would not be replicated",
+        ls_info("Closed connection %llu: it was opened while the global wsrep_on was off, or has "
+                "turned that off, so its writes would not be replicated",
                 (unsigned long long)id);
     }
 }
