@@ -8,6 +8,7 @@
 #include <errno.h>
 #include <signal.h>
 #include <stdatomic.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/types.h>
 
@@ -15,18 +16,18 @@ static _Atomic long counted;
 
 static ssize_t count(const char *kind, int fd, ssize_t bytes)
 {
-    char wanted[16], part[64], path[PATH_MAX];
+    char wanted[16], part[64], most[24], path[PATH_MAX];
     const int saved = errno;
     FILE *f = bytes >= 4096 ? fopen("stop_after", "re") : NULL;
-    long most;
 
     if (f != NULL) {
-        const int fields = fscanf(f, "%15s %63s %ld", wanted, part, &most);
+        const int fields = fscanf(f, "%15s %63s %23s", wanted, part, most);
 
         fclose(f);
         fd_path(fd, path);
         if (fields == 3 && strcmp(kind, wanted) == 0 && strstr(path, part) != NULL &&
-            atomic_fetch_add(&counted, bytes) + bytes >= most && unlink("stop_after") == 0) {
+            atomic_fetch_add(&counted, bytes) + bytes >= strtol(most, NULL, 10) &&
+            unlink("stop_after") == 0) {
             raise(SIGSTOP);
         }
     }

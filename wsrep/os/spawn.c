@@ -116,7 +116,7 @@ static bool become(const struct ls_spawn_user *user)
 static __attribute__((noinline)) pid_t start(const struct ls_spawn_plan *plan,
                                              char *const environment[], pid_t parent, int report)
 {
-    pid_t child = vfork();
+    pid_t child = vfork(); /* NOLINT(bugprone-unsafe-functions): the top of this file says why */
 
     if (child == 0) {
         execute(plan, environment, parent, report); /* NOLINT(clang-analyzer-unix.Vfork) */

@@ -143,7 +143,8 @@ static void test_each_reason_has_a_text(void **state)
     struct ls_appointment a = {.former = "db1"};
     char text[LS_MOVE_TEXT_SIZE];
 
-    for (a.reason = LS_MOVE_FIRST; a.reason <= LS_MOVE_MAX; a.reason++) {
+    for (int reason = LS_MOVE_FIRST; reason <= LS_MOVE_MAX; reason++) {
+        a.reason = (uint8_t)reason;
         assert_true(strlen(ls_move_text(&a, LS_CAUSE_UNKNOWN, text)) > strlen("db1"));
         assert_int_equal(has(text, "db1"), a.reason > LS_MOVE_RAISED);
     }

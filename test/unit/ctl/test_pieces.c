@@ -2,6 +2,7 @@
 #include "plugin/ctl/archive/store/piece_index.h"
 #include "plugin/ctl/cli/option_file.h"
 #include "plugin/ctl/os/folder.h"
+#include "wsrep/base/assert.h"
 #include "wsrep/service/service.h"
 
 #include <setjmp.h>
@@ -126,7 +127,7 @@ static void put_run(uint64_t base, uint64_t end)
         char *path = path_of(base, base + 2);
         FILE *file = fopen(path, "w");
 
-        assert_non_null(file);
+        LS_ASSERT(file != NULL);
         assert_int_equal(fclose(file), 0);
         free(path);
     }

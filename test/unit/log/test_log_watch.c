@@ -2,7 +2,6 @@
 #include "fixture.h"
 
 #include <signal.h>
-#include <stdio.h>
 #include <sys/mman.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -97,7 +96,8 @@ static void test_a_fault_in_another_mapping_stays_fatal(void **state)
     if (child == 0) {
         (void)signal(SIGBUS, SIG_DFL);
         fixture_open(f);
-        const volatile char *map = mmap(NULL, 1, PROT_READ, MAP_SHARED, fileno(tmpfile()), 0);
+        const volatile char *map =
+            mmap(NULL, 1, PROT_READ, MAP_SHARED, memfd_create("empty", 0), 0);
         _exit(*map);
     }
     assert_int_equal(waitpid(child, &status, 0), child);

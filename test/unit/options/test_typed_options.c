@@ -1,6 +1,7 @@
 /* Tests provider options as people type them: Galera's spellings, quotes, typos and repeats. */
 #include "gcomm/options/provider_options.h"
 #include "test/unit/options/captured_log.h"
+#include "wsrep/base/assert.h"
 
 #include <setjmp.h>
 #include <stdarg.h>
@@ -44,7 +45,7 @@ static void starts_with_whatever_galera_starts_with(void **state)
     unsigned count = 0, refused = 0;
     char line[256];
 
-    assert_non_null(list);
+    LS_ASSERT(list != NULL);
     while (fgets(line, sizeof(line), list) != NULL) {
         if (line[0] != '#' && load(line) != LS_OK) {
             print_error("%s\n", err.text);

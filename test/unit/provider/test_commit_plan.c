@@ -1,6 +1,7 @@
 /* Checks ls_commit_plan() against docs/reference/single-sync.md, with a row here for each row of
  * that page's tables. Its own assertions run on every combination of facts. */
 #include "plugin/provider/order/commit_plan.h"
+#include "wsrep/base/assert.h"
 
 #include <setjmp.h>
 #include <stdarg.h>
@@ -146,15 +147,17 @@ static void the_manual_has_these_rows(void **state)
     char line[1000];
     size_t row = 0;
 
-    assert_non_null(page);
-    while (fgets(line, sizeof(line), page) != NULL && strncmp(line, "|---", 4) != 0) {
-    }
+    LS_ASSERT(page != NULL);
+    do {
+        LS_ASSERT(fgets(line, sizeof(line), page) != NULL);
+    } while (strncmp(line, "|---", 4) != 0);
     for (; fgets(line, sizeof(line), page) != NULL && line[0] == '|'; row++) {
         char syncs[8];
 
         assert_true(row < COUNT(waits));
         assert_int_equal(sscanf(line, "|%*[^|]|%*[^|]| %7[0-9]", syncs), 1);
-        assert_int_equal(atoi(syncs), (waits[row].logs != QUORUM_IN_MEMORY) + waits[row].innodb);
+        assert_int_equal(strtol(syncs, NULL, 10),
+                         (waits[row].logs != QUORUM_IN_MEMORY) + waits[row].innodb);
     }
     fclose(page);
     assert_int_equal(row, COUNT(waits));
