@@ -242,7 +242,8 @@ static bool read_increment(struct ls_doctor *d, const char *name, long long *inc
 /* The server does not certify the values of a sequence, with NOCACHE neither. */
 static void check_sequences(struct ls_doctor *d)
 {
-    if (witness(d) != NULL && ls_ctl_status_is(witness(d), "lockstep_transparent", "ON")) {
+    if (d->target != LS_CTL_GALERA && witness(d) != NULL &&
+        ls_ctl_status_is(witness(d), "lockstep_transparent", "ON")) {
         return;
     }
     const char *effect =

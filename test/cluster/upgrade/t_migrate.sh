@@ -8,10 +8,12 @@ must cluster_prepare 3
 for i in 1 2 3; do must use_galera "$i"; done
 must cluster_launch
 must keys_table 1 t.k
+must sql 1 "CREATE SEQUENCE t.s NOCACHE ENGINE=InnoDB"
 must mark_files 1 2 3
 
 expect "check finds the cluster ready" ctl_exits 0 1 migrate check
 expect "and names the option that has no effect" ctl_said "node1, node., node.: These options can stay, and have no effect: evs.send_window=512\\.$"
+expect "and asks for no change of a sequence" test -z "$(grep "INCREMENT BY" "$LS_WORK/ctl.out")"
 printf '[mysqld]\nreplicate_ignore_db = t\n' >"$LS_WORK/filter.cnf"
 must sql 2 "SET GLOBAL init_connect = 'INSERT INTO t.k VALUES (UUID())'"
 in_space 1 "$(ctl_program)" --defaults-file="$LS_WORK/filter.cnf" --user=app --socket="$(node_dir 1)/sock" migrate check >"$LS_WORK/ctl.out"
@@ -42,6 +44,7 @@ go() {
 }
 
 go lockstep
+[ "${PATCHES:-}" = no ] || expect "the sequence is safe" log_says 3 "cluster.transparent is on"
 must sql 2 "SET wsrep_on = OFF; ALTER TABLE mysql.innodb_table_stats FORCE"
 expect "verify can be repeated" migrate 0 verify
 expect "and takes what mariadb-upgrade does for no SST" ctl_said "^No node has received an SST"
@@ -51,4 +54,5 @@ for i in 1 2 3; do must sed -i 's/^wsrep-provider-options="/&ack.level=all;/' "$
 must sql 2 "SET GLOBAL wsrep_provider_options='ack.level=all'"
 expect "check looks at the way back" ctl_exits 0 1 migrate check
 expect "and names our own option" ctl_said "node2: Galera does not start with these options.*ack.level=all"
+expect "and the sequence, which Galera does not keep unique" ctl_said "ALTER SEQUENCE .t.\\..s. INCREMENT BY 0"
 go galera

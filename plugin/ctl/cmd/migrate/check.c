@@ -3,6 +3,7 @@
 #include "plugin/ctl/cmd/migrate/findings.h"
 #include "plugin/ctl/cmd/migrate/plan.h"
 #include "plugin/ctl/cmd/migrate/steps.h"
+#include "plugin/ctl/host/unpatched_settings.h"
 #include "plugin/ctl/schema/checks.h"
 #include "plugin/ctl/schema/other_engines.h"
 
@@ -17,13 +18,30 @@ static const struct ls_ctl_option options[] = {
      .text = &other_engines},
     {0}};
 
+/* A cluster that comes from Galera begins with cluster.transparent, if its nodes get the patches.
+ */
+static bool expects_transparent(const struct ls_ctl_cluster *c)
+{
+    bool expects = c->nodes[0]->provider == LS_CTL_GALERA;
+
+    LS_EACH_NODE (n, c) {
+        expects = expects && n->mysql != NULL &&
+                  !ls_unpatched_is_likely(ls_ctl_variable(n, "version"), NULL);
+    }
+    return expects;
+}
+
 /* The switch changes no table, so none of these findings is a blocker. */
 static void add_schema(json_t *findings, const struct ls_ctl_cluster *c,
                        enum ls_ctl_provider target)
 {
     json_auto_t *found = ls_doctor_schema_findings(c, target);
+    const bool is_transparent = target == LS_CTL_LOCKSTEP && expects_transparent(c);
 
     LS_EACH_JSON (f, found) {
+        if (is_transparent && ls_ctl_json_is(f, "check", "sequences")) {
+            continue;
+        }
         bool note = ls_ctl_json_is(f, "severity", "note");
         LS_AUTO_BUF struct ls_ctl_buf text = {};
 
