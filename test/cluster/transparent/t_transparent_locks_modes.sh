@@ -63,7 +63,7 @@ replays=$(status 2 wsrep_local_replays) sent=$(status 2 wsrep_replicated)
 has_sent() { [ "$(status 2 wsrep_replicated)" -gt "$sent" ]; }
 must close_gate
 must sql 1 "UPDATE t.k SET n = 8 WHERE id = 1"
-session_send reader "BEGIN; SELECT n INTO @n FROM t.k WHERE id = 1 FOR UPDATE; UPDATE t.k SET n = GET_LOCK('replayed', 0) WHERE id = 2; COMMIT"
+session_send reader "BEGIN; SELECT n INTO @n FROM t.k WHERE id = 1 LOCK IN SHARE MODE; UPDATE t.k SET n = GET_LOCK('replayed', 0) WHERE id = 2; COMMIT"
 must wait_until 20 has_sent
 must does gate "UNLOCK TABLES"
 expect_silent "a holder's transaction commits" session_answer reader
