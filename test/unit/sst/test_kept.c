@@ -2,6 +2,7 @@
  */
 #include "sst/state/kept.h"
 
+#include "wsrep/base/assert.h"
 #include "wsrep/os/file.h"
 #include "wsrep/os/tree.h"
 
@@ -27,7 +28,7 @@ static void put(const char *path, const char *text)
 {
     FILE *f = fopen(path, "we");
 
-    assert_non_null(f);
+    LS_ASSERT(f != NULL);
     assert_true(fputs(text, f) >= 0);
     assert_int_equal(fclose(f), 0);
 }
