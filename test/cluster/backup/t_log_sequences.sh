@@ -2,6 +2,7 @@
 # shellcheck source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
 . "$(dirname "$0")/ctl.sh"
+[ "${PATCHES:-}" != no ] || test_skip "reservations need cluster.transparent"
 test_begin
 must cluster_start 1
 from=$(($(status 1 wsrep_last_committed) + 1))

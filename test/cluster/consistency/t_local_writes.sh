@@ -39,6 +39,10 @@ must on_each "INSERT INTO parts VALUES (1)"
 expect "refused: TRUNCATE PARTITION" fails "ALTER TABLE parts TRUNCATE PARTITION ALL" "Table 't.parts' is not in InnoDB.*was not emptied"
 for replacement in "CREATE OR REPLACE TABLE i ENGINE=CSV" "SET default_storage_engine = ARCHIVE; CREATE OR REPLACE TABLE i"; do
     expect "refused: $replacement SELECT" fails "$replacement SELECT 2 id" InnoDB
+    if [ "${PATCHES:-}" = no ]; then # such a node sees the statement only after its drop
+        expect_same "  and all nodes have dropped the table" 0/0 "$(both "SELECT COUNT(*) FROM information_schema.tables WHERE table_schema = 't' AND table_name = 'i'")"
+        must on 1 "CREATE TABLE i LIKE fired; INSERT INTO i VALUES (1, 0)"
+    fi
 done
 expect_same "  before any table is emptied" "1 1 0/1 1 0" "$(both "SELECT * FROM parts, i")"
 

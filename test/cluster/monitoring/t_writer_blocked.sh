@@ -5,6 +5,7 @@
 . "$(dirname "$0")/ctl.sh"
 # shellcheck source=test/cluster/ahead.sh
 . "$(dirname "$0")/ahead.sh"
+[ "${PATCHES:-}" != no ] || test_skip "a node without patches sees no locks"
 ahead_begin
 proxied_cluster
 runs() { [ "$(sql 1 "SELECT COUNT(*) FROM information_schema.PROCESSLIST WHERE $1")" -gt 0 ]; }

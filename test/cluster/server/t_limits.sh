@@ -31,7 +31,7 @@ must open_gate
 
 must sql 3 "SET GLOBAL wsrep_max_ws_size = 4096"
 expect "a write-set above the limit fails" refused 1105 3 "INSERT INTO t.k (n) SELECT seq FROM t.seq_1_to_2000"
-expect "  unless it is streamed" sql 3 "SET wsrep_trx_fragment_unit = 'rows', wsrep_trx_fragment_size = 20;
+[ "${PATCHES:-}" = no ] || expect "  unless it is streamed" sql 3 "SET wsrep_trx_fragment_unit = 'rows', wsrep_trx_fragment_size = 20;
     INSERT INTO t.k (n) SELECT seq FROM t.seq_1_to_2000"
 
 must run 1 "CREATE PROCEDURE thrice() FOR i IN 1..3 DO INSERT INTO k (n) VALUES (-1); END FOR"

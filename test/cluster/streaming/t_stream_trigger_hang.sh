@@ -3,6 +3,7 @@
 # shellcheck shell=bash source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
 NODE_CNF="thread-cache-size=0" # a cached thread would keep the error that the trigger has handled
+[ "${PATCHES:-}" != no ] || node_options cluster.format=9 # from 10 on such a node does not stream
 test_begin
 must cluster_start 1
 must client 1 <<'SQL'
