@@ -56,16 +56,20 @@ def waits_begun():
     return int(watcher.execute("SHOW GLOBAL STATUS LIKE 'wsrep_causal_reads'")[0][1])
 
 
+def progress() -> list:
+    return watcher.execute("SHOW GLOBAL STATUS WHERE Variable_name IN ('wsrep_causal_reads', 'wsrep_replicated')")
+
+
 def report(statements, found, wanted):
     if found != wanted:
         print(f"{'; '.join(statements)}: {found}, not {wanted}")
 
 
 def begin(link, statements):
-    """Returns the future answer once a statement waits."""
-    begun = waits_begun()
+    """Returns the future answer once a statement waits, or has sent a write-set without a wait."""
+    before = progress()
     answer = pool.submit(run, link, statements)
-    while not answer.done() and waits_begun() == begun:
+    while not answer.done() and progress() == before:
         time.sleep(0.01)
     return answer
 
