@@ -265,7 +265,7 @@ struct ls_passwords ls_passwords_find(const struct ls_sql_text *text, const char
     const bool is_suspect = ls_words_has(&words, "IDENTIFIED") || ls_words_has(&words, "PASSWORD");
 
     if (!is_suspect && !ls_words_has(&words, "CONNECTION")) {
-        return (struct ls_passwords){LS_SECRECY_NONE};
+        return (struct ls_passwords){.secrecy = LS_SECRECY_NONE};
     }
     char *masked = mask(text, collation);
     const struct ls_statement st =
@@ -304,7 +304,7 @@ void ls_passwords_free(struct ls_passwords *all)
         free(all->at[i].hash);
     }
     free(all->at);
-    *all = (struct ls_passwords){LS_SECRECY_NONE};
+    *all = (struct ls_passwords){.secrecy = LS_SECRECY_NONE};
 }
 
 bool ls_passwords_hash_is_plain(const char *hash, size_t len)
