@@ -76,7 +76,7 @@ static struct ls_start_files files_of(unsigned t)
         .member_epoch = epoch,
         .durable_index = has(t, LOG_SHORT) ? 200 : 100,
         .paused_seqno = has(t, PAUSED) ? POSITION : 0,
-        .home = {1, 1, 1, 1, 1},
+        .home = {1, 1, 1, 1, 1, 0},
         .group = ours,
         .base_seqno = BASE,
         .last = {.index = 100, .seqno = last},
@@ -119,7 +119,7 @@ static struct ls_start_plan decide(unsigned t, struct ls_start_evidence *ev)
         .sync_majority = true,
         .permit = has(t, PERMITTED) ? (struct ls_gtid){ours, files_of(t).last_commit} : nowhere,
         .home = {1 + has(t, RENAMED), 1 + has(t, MOVED), 1 + has(t, COPIED), 1 + has(t, RELISTED),
-                 1 + has(t, CLONED)},
+                 1 + has(t, CLONED), 0},
         .position = has(t, NO_GRASTATE | NO_POSITION) ? nowhere : database_of(t),
         .data = {.saved = has(t, NO_GRASTATE)          ? LS_SAVED_MISSING
                           : foreign || has(t, BY_HAND) ? LS_SAVED_OTHER
