@@ -98,7 +98,7 @@ static void shell(const char *dir, const char *commands)
     char line[1024];
 
     snprintf(line, sizeof(line), "cd %s && %s", dir, commands);
-    assert_int_equal(system(line), 0);
+    assert_int_equal(system(line), 0); /* NOLINT(bugprone-command-processor): this file's own */
 }
 
 static void test_only_what_the_scripts_copy_is_counted(void **state)
