@@ -142,6 +142,9 @@ sees("CALL t.keep(t.f())", "SELECT @v")
 for read in f"SET @v = ({READ})", "SET @v = t.f()", f"DO @v := ({READ})", f"EXECUTE IMMEDIATE 'SET @v = ({READ})'":
     sees(read, "SELECT @v")
 sees(RESET, f"SET @v = ({READ})", "SELECT @v")
+for start in [], [RESET], ["SET autocommit = 0"]:
+    sees("HANDLER h READ FIRST WHERE @v := v", "SELECT @v", before=[*start, "HANDLER t.r OPEN AS h"])
+sees("HANDLER h READ FIRST", READ, before=["SET autocommit = 0", "HANDLER t.own OPEN AS h"])
 sees(f"CREATE TEMPORARY TABLE t.copy {READ}", "SET wsrep_sync_wait = 0", "SELECT v FROM t.copy")
 for start in [], [RESET], ["SET autocommit = 0"]:
     for read in READ, "SELECT v FROM t.w", "SELECT t.f() AS v":

@@ -62,7 +62,7 @@ static const char *const readers[] = {"select",       "update",        "update_m
 static uintptr_t reader_numbers[READER_COUNT];
 /* An expression of a stored program, as in IF, has no command. Its number is that of the counter
  * which follows those of all commands. */
-static const char *const evaluators[] = {"set_option", "do", "call_procedure",
+static const char *const evaluators[] = {"set_option", "do", "call_procedure", "ha_read",
                                          "create_temporary_table"};
 #define EVALUATOR_COUNT (sizeof(evaluators) / sizeof(evaluators[0]))
 static uintptr_t evaluator_numbers[EVALUATOR_COUNT];

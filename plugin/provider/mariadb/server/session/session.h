@@ -43,8 +43,8 @@ bool ls_session_adds_rows(void);
 /* Whether the statement is a query, or a write that looks for rows. INSERT ... VALUES is
  * neither. */
 bool ls_session_reads_rows(void);
-/* Whether it is SET, DO, the arguments of CALL, or an expression of a stored program. These read
- * tables by subqueries and functions. */
+/* Whether it is HANDLER ... READ, or reads tables by subqueries and functions: SET, DO, the
+ * arguments of CALL, or an expression of a stored program. The server waits for none of them. */
 bool ls_session_evaluates(void);
 /* Whether the statement is FLUSH or BACKUP STAGE. */
 bool ls_session_may_block_commits(void);
