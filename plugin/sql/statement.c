@@ -134,6 +134,15 @@ bool ls_statement_maintains(const char *text, size_t len)
     return st.verb == LS_VERB_ANALYZE || st.verb == LS_VERB_OPTIMIZE || st.verb == LS_VERB_REPAIR;
 }
 
+bool ls_statement_maintains_partitions(const char *text, size_t len)
+{
+    struct ls_statement st = ls_statement_of(text, len);
+
+    (void)ls_lexer_skip(&st.body, "NOWAIT|WAIT ?");
+    return st.verb == LS_VERB_ALTER && st.target == LS_ON_TABLE &&
+           ls_lexer_is(&st.body, "ANALYZE PARTITION|OPTIMIZE PARTITION|REPAIR PARTITION");
+}
+
 bool ls_statement_tolerates_errors(const char *text, size_t len)
 {
     const struct ls_statement st = ls_statement_of(text, len);

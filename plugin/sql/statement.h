@@ -34,6 +34,8 @@ bool ls_statement_creates_if_absent(const char *text, size_t len);
 
 /* Whether it is ANALYZE, OPTIMIZE or REPAIR. */
 bool ls_statement_maintains(const char *text, size_t len);
+/* Whether it is the ALTER TABLE that does one of these to partitions. */
+bool ls_statement_maintains_partitions(const char *text, size_t len);
 /* Whether it is CREATE OR REPLACE. */
 bool ls_statement_replaces(const char *text, size_t len);
 /* Whether it can succeed although the server raises an error (hidden_error.h). */

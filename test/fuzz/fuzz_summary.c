@@ -157,6 +157,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     (void)ls_statement_opens_others(text, size);
     (void)ls_statement_checks_other_table(text, size);
     (void)ls_statement_exchanges(text, size);
+    (void)ls_statement_maintains_partitions(text, size);
     if (ls_statement_created_name(text, size, &name)) {
         LS_ASSERT(name.table[0] != '\0' && memchr(name.table, '\0', sizeof(name.table)) != NULL);
     }

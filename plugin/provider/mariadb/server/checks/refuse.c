@@ -157,7 +157,11 @@ bool ls_refuse_statement(const wsrep_key_t *keys, size_t count, wsrep_buf_t even
     if (text == NULL) {
         return false;
     }
-    if (!held && ls_server_holds_table_locks() && conflicts_with_locks(text, keys, count, reason)) {
+    /* The maintenance of partitions reports a missing lock as a row, so holding it does not help.
+     */
+    if (ls_server_holds_table_locks() &&
+        (!held || ls_statement_maintains_partitions(text->str, text->length)) &&
+        conflicts_with_locks(text, keys, count, reason)) {
         return ls_server_fail_statement(reason);
     }
     if (ls_temporary_use_of(keys, count) == LS_TEMPORARY_MIXED) {
