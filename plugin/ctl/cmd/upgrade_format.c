@@ -192,7 +192,7 @@ static enum ls_ctl_exit raise_to(struct ls_ctl_node *n, int64_t format, json_t *
         ls_ctl_say(LS_CTL_PLAIN,
                    "It also turns cluster.transparent on, unless you have chosen 'no' or a server "
                    "lacks the patches. To keep it off, first run 'lockstepctl set "
-                   "cluster.transparent=no'.");
+                   "cluster.transparent=no' while the nodes run this release.");
     }
     struct engines_plan plan = {};
     code = plan_engines(n, &plan);

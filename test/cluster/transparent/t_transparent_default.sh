@@ -36,10 +36,16 @@ expect "the raise turns it on" wait_until 30 transparent_is ON 1 2
 must anew cluster.format=9 ""
 must ctl_exits 0 2 set cluster.transparent=no
 must node_stop 2
+must raises
+expect "not after 'set' has chosen no on a node that is stopped now" transparent_is OFF 1
+
+must anew cluster.format=9 ""
+must sql 2 "SET GLOBAL wsrep_provider_options = 'cluster.transparent=no'"
+must node_stop 2
 must node_start 2
 log_mark 1
 must raises
-expect "not after 'set' has chosen no on another node" transparent_is OFF 1 2
+expect "nor after SQL has chosen it on another node" transparent_is OFF 1 2
 expect "  which the log names" log_adds 1 "cluster.transparent stays off, as was chosen on node2"
 
 must anew cluster.format=9 cluster.transparent=no
