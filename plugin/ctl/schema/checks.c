@@ -5,6 +5,7 @@
 #include "gcomm/core/engine_policy.h"
 #include "plugin/ctl/cluster/privileges.h"
 #include "plugin/ctl/cluster/scheduled_events.h"
+#include "plugin/sql/misread.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -219,6 +220,41 @@ static void check_hash_keys(struct ls_doctor *d)
                   "row is lost or a node leaves.");
 }
 
+static bool adds_partitions_itself(struct ls_doctor *d, const char *name)
+{
+    struct ls_ctl_node *n = witness(d);
+    json_auto_t *rows = ls_ctl_rows(n, "SHOW CREATE TABLE %s", name);
+    const char *text = ls_ctl_json_get(json_array_get(rows, 0), "Create Table");
+
+    if (rows == NULL) {
+        ls_doctor_report(d, n, LS_DOCTOR_WARNING, "Run doctor again.",
+                         "Table %s was not checked: %s", name, n->error);
+    }
+    return ls_sql_adds_partitions_itself(&(struct ls_sql_text){.at = text, .len = strlen(text)});
+}
+
+/* A cluster refuses a new such table, but one can be older, or come from a dump. */
+static void check_automatic_partitions(struct ls_doctor *d)
+{
+    const char *what = "with PARTITION BY SYSTEM_TIME ... AUTO";
+    json_auto_t *candidates = find_tables(
+        d, TABLES " AND TABLE_TYPE = 'SYSTEM VERSIONED' AND CREATE_OPTIONS LIKE '%partitioned%'",
+        "Table", what);
+    json_t *names = json_array();
+
+    LS_EACH_JSON (name, candidates) {
+        if (witness(d) != NULL && adds_partitions_itself(d, json_string_value(name))) {
+            json_array_append(names, name);
+        }
+    }
+    report_names(d, names, LS_DOCTOR_WARNING,
+                 "Give ALTER TABLE the PARTITION BY clause of SHOW CREATE TABLE, without AUTO. "
+                 "From then on, add partitions with ALTER TABLE ... ADD PARTITION.",
+                 "Table", what,
+                 "A write that is rolled back can add a partition on its own node only, and a "
+                 "later DROP PARTITION then gets that node voted out.");
+}
+
 /* SHOW CREATE needs no privilege to read rows. False: the failure has been reported. */
 static bool read_increment(struct ls_doctor *d, const char *name, long long *increment)
 {
@@ -330,6 +366,7 @@ const struct ls_doctor_check ls_doctor_tables_checks[] = {
     {"primary-key", .cluster = check_primary_keys},
     {"storage-engine", .cluster = check_storage_engines},
     {"hash-key", .cluster = check_hash_keys},
+    {"auto-partitions", .cluster = check_automatic_partitions},
     {"sequences", .cluster = check_sequences},
     {"events", .cluster = check_events},
     {"encrypted-tables", .cluster = check_encrypted_tables},

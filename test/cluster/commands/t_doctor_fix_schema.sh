@@ -1,5 +1,5 @@
 # shellcheck shell=bash disable=SC2016 # backticks are in the findings
-# Follows doctor's fixes for what a schema brings along from a single server: sequences, events and encrypted tables.
+# Follows doctor's fixes for what a schema brings along from a single server: sequences, events, partitions and encrypted tables.
 # shellcheck source=test/cluster/doctor.sh
 . "$(dirname "$0")/doctor.sh"
 for ingredient in log_key encryption; do profile_without $ingredient "the test sets it up by doctor's advice"; done
@@ -59,6 +59,18 @@ follow events "no node" "Enable it on one node whose event_scheduler is ON" run_
 for i in 1 3; do must sql $i "SET GLOBAL event_scheduler = OFF"; done
 expect "without any scheduler it is a note" eval "ctl_exits 0 1 status && ctl_said 'event_scheduler is OFF on all'"
 follow events "OFF on all" "Set event_scheduler=ON on one node" sql 3 "SET GLOBAL event_scheduler = ON"
+
+for i in 1 2 3; do
+    must sql $i "SET wsrep_on = OFF; CREATE TABLE d.past (id INT PRIMARY KEY) WITH SYSTEM VERSIONING PARTITION BY SYSTEM_TIME LIMIT 1 AUTO"
+done
+must sql 1 "INSERT INTO d.past VALUES (1); UPDATE d.past SET id = 2"
+follow auto-partitions '`d`.`past`' "PARTITION BY clause of SHOW CREATE TABLE, without AUTO" \
+    sql 1 "ALTER TABLE d.past $(sql 1 "SHOW CREATE TABLE d.past" | sed 's/.*PARTITION BY/PARTITION BY/; s/ AUTO//; s/\\n/ /g')"
+must sql 1 "BEGIN; UPDATE d.past SET id = 3; ROLLBACK; ALTER TABLE d.past ADD PARTITION PARTITIONS 1"
+expect_same "  and each node keeps the row's history, in the same partitions" "2:3 2:3 2:3" "$(for i in 1 2 3; do
+    sql $i "SET wsrep_sync_wait = 15; SELECT CONCAT((SELECT COUNT(*) FROM d.past FOR SYSTEM_TIME ALL), ':', COUNT(*))
+        FROM information_schema.PARTITIONS WHERE TABLE_NAME = 'past'"
+done | paste -sd ' ')"
 
 advised encrypted-tables '`d`.`secret`' "Set log.key_file"
 for i in 1 2 3; do
