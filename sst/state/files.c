@@ -52,7 +52,7 @@ static const struct ls_state_file files[] = {
        restart](../operating/settings.md#settings-that-need-a-restart), for the next start. The node
        writes it anew from the cluster's table */
     ROW("lockstep-settings.dat", CLUSTER, WITH_DATABASE, REMOVED, REMOVED),
-    /* The statement of an open [online or fenced change](alter.md#online-and-fenced), in clear
+    /* The statement of an open [change on each node](alter.md#on-each-node), in clear
        text, for a start after a crash */
     ROW("lockstep-change.dat", DATABASE, WITH_DATABASE, REMOVED, REMOVED),
     /* The [definitions that differ](../operating/schema-changes.md#definitions-that-differ), while

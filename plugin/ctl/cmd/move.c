@@ -286,11 +286,12 @@ static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
 const struct ls_ctl_command ls_ctl_move_command = {
     .name = "move",
     .summary = "Give this node the new address of its machine",
-    .description = "Stops the server, issues a certificate for the new address, writes that and "
-                   "the other nodes' addresses to `62-lockstep-node.cnf`, starts the server, and "
-                   "returns when it is `Synced`. The node keeps its data and its vote, and no "
-                   "other node needs a change. Run it as root, and again after an interruption.\n\n"
-                   "Never run it on a copy of a node, which would then take that node's place.",
+    .description =
+        "Stops the server, issues a certificate for the new address, writes that and "
+        "the other nodes' addresses to `62-lockstep-node.cnf`, starts the server, and "
+        "returns when it is `Synced`. The node keeps its data and its vote, and the "
+        "other nodes stay as they are. Run it as root, and again after an interruption.\n\n"
+        "Never run it on a copy of a node, which would then take that node's place.",
     .options = options,
     .flags = LS_CTL_CONNECTS | LS_CTL_CHANGES,
     .run = run,
