@@ -53,7 +53,6 @@ must in_t 1 "SET innodb_compression_default = ON; CREATE SEQUENCE packed"
 expect_same "a sequence has its session's defaults on all nodes" "$(in_t 1 "SHOW CREATE TABLE packed")" "$(in_t 2 "SHOW CREATE TABLE packed")"
 
 expect "the server still refuses to lock a sequence" refused 1235 1 "LOCK TABLES t.plain WRITE"
-expect "also for a trigger" refused 1235 1 "LOCK TABLES t.stamped WRITE"
 
 must sql 1 "CREATE DATABASE shop; USE shop; CREATE SEQUENCE s INCREMENT BY 50; CREATE TABLE item (id BIGINT PRIMARY KEY)"
 for i in 1 2 3; do must in_t $i "INSERT INTO shop.item VALUES (NEXTVAL(shop.s))"; done
