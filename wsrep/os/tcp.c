@@ -302,6 +302,8 @@ static int bind_reserved(int fd, const char *from, const struct sockaddr_storage
         return EAFNOSUPPORT;
     }
     set_option(fd, SOL_SOCKET, SO_REUSEPORT, 1);
+    /* Or its TIME_WAIT would block the port after the reservation, which alone keeps users out. */
+    set_option(fd, SOL_SOCKET, SO_REUSEADDR, 1);
     return bind(fd, (struct sockaddr *)&ss, len) == 0 ? 0 : errno;
 }
 

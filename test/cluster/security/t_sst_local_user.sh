@@ -50,3 +50,9 @@ must query 1 "INSERT INTO shop.item VALUES (4)"
 expect "the node returns" server_up 2 --wsrep-gtid-mode=ON --log-bin=bin --log-slave-updates
 expect "  by way of the script" logged 2 "asking a donor for the cluster's GTID domain"
 expect "  with all rows" eventually has_rows 2 1,2,3,4
+
+say "  Galera's script can have the port right after a switch"
+for i in 2 1; do
+    must server_down $i
+    expect "no closed connection blocks it on db$i" on $i python3 -c 'import socket; socket.create_server(("", 4444))'
+done
