@@ -7,14 +7,10 @@ must within 300 says broken images db-{0..2}
 expect "a rollback to 0.7.0's chart ends" quietly helm rollback db 1 --wait --timeout 10m
 expect_same "with the former image" localhost/lockstep:previous "$(images db-{0..2})"
 
-pods=$(uids db-{0..2})
 expect "the upgrade of the chart alone ends" quietly helm upgrade db charts/lockstep --reuse-values --wait --timeout 20m
-expect_same "and replaces no database pod" "$pods" "$(uids db-{0..2})"
-must quietly kubectl rollout restart statefulset/db
-must quietly kubectl wait --for condition=Ready=false --timeout 2m pod --selector app.kubernetes.io/component=controller
-expect "today's controller restarts the pods of the former image" quietly kubectl wait --for condition=Ready --timeout 15m pod \
-    --selector app.kubernetes.io/component=controller
-expect_same "each once" 3 "$(controller_log | grep -c replacing)"
+expect_same "today's controller has restarted each pod once" 3 "$(controller_log | grep -c replacing)"
+expect_same "with the former image" localhost/lockstep:previous "$(images db-{0..2})"
+expect_same "and the new defaults" "1 1 1" "$(for pod in db-{0..2}; do through "$pod" 'SELECT @@GLOBAL.wsrep_sync_wait'; done | xargs)"
 
 expect "the upgrade of the image ends" quietly guide max_connections=500
 expect_same "all pods have it" localhost/lockstep:next "$(images db-{0..2})"
