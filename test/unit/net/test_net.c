@@ -186,8 +186,8 @@ static void test_drop(void **state)
     (void)state;
     node_know(a, b);
     assert_connected(a, b);
-    node_know(b, a);
     node_call(a, do_drop, &b->id);
+    node_know(b, a);
     usleep(500000);
     assert_false(node_seen(a, b).up); /* not at once, whoever dials */
     assert_true(node_wait(a, b, up_twice));
