@@ -33,7 +33,14 @@ stream_as() {
         wait_until 30 counts 2 1 "mysql.wsrep_streaming_log WHERE trx_id=$1"
 }
 # both_begin: `here` has an empty transaction, and `there` a stream on t.s, with the same id.
-both_begin() { next_id && begin_as here "$id" && stream_as "$id"; }
+# The provider's own statements can take an id in between.
+both_begin() {
+    for _ in 1 2 3 4 5; do
+        next_id && begin_as here "$id" && stream_as "$id" && return
+        answers here ROLLBACK && answers there ROLLBACK || return 1
+    done
+    return 1
+}
 loses() { session "$1" COMMIT | grep -q '^ERROR 1213'; }
 # stream_ends TEXT: node1 has finished the DDL. Nothing else works on a node that has not.
 stream_ends() {
