@@ -176,13 +176,17 @@ static enum ls_rc create_net(struct ls_engine *e, struct ls_error *err)
         .sst = e->opt.sst,
     };
     struct ls_net_callbacks cb = engine_peers_callbacks;
+    uint16_t port = 0;
     enum ls_rc rc;
 
     cb.ctx = e;
     rc = ls_net_create(e->loop, &opt, &cb, &e->net, err);
     if (rc == LS_OK) {
-        rc = ls_net_listen(e->net, &e->stats.listen_port, err);
+        rc = ls_net_listen(e->net, &port, err);
     }
+    ls_mutex_lock(&e->mutex); /* the status is read from the engine's creation on */
+    e->stats.listen_port = port;
+    ls_mutex_unlock(&e->mutex);
     return rc;
 }
 
