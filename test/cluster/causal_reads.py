@@ -12,6 +12,7 @@ from sqlclient import LIBRARY, Connection, SqlError  # noqa: E402
 
 RESET = "a reset of the connection"
 READ = "SELECT v FROM t.r"
+STREAM = "SET wsrep_trx_fragment_unit = 'rows', wsrep_trx_fragment_size = 1"
 writer, gate, watcher = Connection(sys.argv[1]), Connection(sys.argv[2]), Connection(sys.argv[2])
 pool = ThreadPoolExecutor(2)
 
@@ -170,6 +171,8 @@ waits_once("BEGIN", "INSERT INTO t.own VALUES ()", f"SET @v = ({READ})", READ)
 waits_once("SET wsrep_sync_wait = 15, autocommit = 0", "INSERT INTO t.own VALUES ()", READ)
 waits_once("INSERT INTO t.own VALUES ()", "SET @v = 1")
 waits_once("SET wsrep_sync_wait = 7", "UPDATE t.own, t.r SET v = v")
+waits_once(STREAM, "BEGIN", "INSERT INTO t.own VALUES (), ()", "COMMIT")
+waits_once(STREAM, "INSERT INTO t.own VALUES (), ()")
 for mode in "READ", "READ LOCAL", "WRITE":
     for start in [], ["SET autocommit = 0"], ["BEGIN"], ["BEGIN", "SELECT 1 FROM t.own"]:
         sees(f"LOCK TABLES t.r {mode}", READ, before=start)

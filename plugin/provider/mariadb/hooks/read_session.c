@@ -240,6 +240,16 @@ static bool is_of_user(const void *handler)
            strcmp(name[0].data, "mysql") != 0;
 }
 
+/* A stream's commit removes its fragments from this table. The server has ended the transaction by
+ * then, and shows no command, as for an expression. */
+static bool is_streaming_log(const void *handler)
+{
+    struct ls_piece name[2];
+
+    return ls_open_table_name(handler, name) == LS_OPEN_TABLE_PERMANENT &&
+           strcmp(name[0].data, "mysql") == 0 && strcmp(name[1].data, "wsrep_streaming_log") == 0;
+}
+
 static bool lacks_wait(void *connection, const void *handler)
 {
     const bool is_due = ls_session_evaluates() || is_unwaited_write(connection) ||
@@ -247,7 +257,7 @@ static bool lacks_wait(void *connection, const void *handler)
                         (is_exempt && ls_session_selects() && is_of_user(handler));
 
     return is_due && ls_server_can_withhold_answer() && ls_symbols.is_local(connection) &&
-           ls_read_session_waits() && !ls_session_is_in_transaction();
+           ls_read_session_waits() && !ls_session_is_in_transaction() && !is_streaming_log(handler);
 }
 
 static int wait_before_rows(const struct ls_read_waiter *w, void *connection, const void *handler)
