@@ -2,13 +2,15 @@
 # shellcheck shell=bash source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
 . "$(dirname "$0")/apply_again.sh"
+. "$(dirname "$0")/digests.sh"
 [ "${PATCHES:-}" != no ] || test_skip "a node without patches leaves where this one stalls"
 test_begin
 must cluster_start_with_tmpdirs
 must sql 1 "CREATE DATABASE t; CREATE TABLE t.b (id INT PRIMARY KEY, b LONGBLOB)"
 must tables_equal "1 2 3" t.b
 must sql 1 "CREATE USER local@localhost$IDENTIFIED; GRANT ALL ON *.* TO local@localhost"
-must sql 2 "SET wsrep_sync_wait=15; SELECT 1; SET wsrep_on=OFF; ALTER USER local@localhost ACCOUNT LOCK" >/dev/null
+must verdict 2 >/dev/null # or that comparison would report the locked account
+must sql 2 "SET wsrep_on=OFF; ALTER USER local@localhost ACCOUNT LOCK"
 
 # status_exits CODE: on node1, with an account that node2 refuses.
 status_exits() { ctl_exits "$1" 1 status --json --user=local; }
