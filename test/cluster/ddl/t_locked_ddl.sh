@@ -35,10 +35,16 @@ reset() {
     replicated=$(status 1 wsrep_replicated)
 }
 
+# wanted STATEMENT OUTCOME FOUND: a node that cannot read the session refuses what depends on its settings (docs/reference/patches.md).
+wanted() {
+    if [[ -n ${UNHELD:-} && $3 = 1180 && $1 =~ (CREATE|ALTER|REPLACE)\ (TABLE|VIEW|INDEX)|DROP\ INDEX ]]; then echo 1180; else echo "$2"; fi
+}
+
 accepted() { # LOCKS STATEMENT
-    local outcomes
-    outcomes="$(plain "$1" "$2") $(outcome 1 "USE d; LOCK TABLES $1; $2")"
-    expect_same "accepted with $1: $2" "ok ok $(contents 1)" "$outcomes $(contents 2)"
+    local there here
+    there=$(plain "$1" "$2")
+    here=$(outcome 1 "USE d; LOCK TABLES $1; $2")
+    expect_same "accepted with $1: $2" "ok $(wanted "$2" ok "$here") $(contents 1)" "$there $here $(contents 2)"
     reset
 }
 rejected() { # LOCKS STATEMENT [ERROR that a server gives only while it replicates]
@@ -46,17 +52,12 @@ rejected() { # LOCKS STATEMENT [ERROR that a server gives only while it replicat
     there=$(plain "$1" "$2")
     here=$(outcome 1 "USE d; LOCK TABLES $1; $2")
     now=$(status 1 wsrep_replicated)
-    if [ -z "${UNHELD:-}" ]; then
-        expect_same "the same error as without replication, with $1: $2" "${3:-$there}" "$here"
-        expect_same "  and equal nodes" "$(contents 1)" "$(contents 2)"
-        [ "$now" = "$replicated" ] || [ "$here" = ok ] ||
-            expect "  node2 skips it" log_says 2 "Skipping the DDL statement with seqno $(status 1 wsrep_last_committed):"
-        replicated=$now
-        [ "$here" != ok ] || reset
-        return
-    fi
-    expect "refused ($there, here $here), and not replicated, with $1: $2" grep -qx "[0-9]* [0-9]* $replicated" <<<"$there $here $now"
-    [ "$now" = "$replicated" ] || reset
+    expect_same "the same error as without replication, with $1: $2" "$(wanted "$2" "${3:-$there}" "$here")" "$here"
+    expect_same "  and equal nodes" "$(contents 1)" "$(contents 2)"
+    [ "$now" = "$replicated" ] || [ "$here" = ok ] ||
+        expect "  node2 skips it" log_says 2 "Skipping the DDL statement with seqno $(status 1 wsrep_last_committed):"
+    replicated=$now
+    [ "$here" != ok ] || reset
 }
 
 reset
