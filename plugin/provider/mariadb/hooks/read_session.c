@@ -252,12 +252,12 @@ static bool is_streaming_log(const void *handler)
 
 static bool lacks_wait(void *connection, const void *handler)
 {
-    const bool is_due = ls_session_evaluates() || is_unwaited_write(connection) ||
-                        is_source_of_copy(connection, handler) ||
+    const bool is_due = (ls_session_evaluates() && !is_streaming_log(handler)) ||
+                        is_unwaited_write(connection) || is_source_of_copy(connection, handler) ||
                         (is_exempt && ls_session_selects() && is_of_user(handler));
 
     return is_due && ls_server_can_withhold_answer() && ls_symbols.is_local(connection) &&
-           ls_read_session_waits() && !ls_session_is_in_transaction() && !is_streaming_log(handler);
+           ls_read_session_waits() && !ls_session_is_in_transaction();
 }
 
 static int wait_before_rows(const struct ls_read_waiter *w, void *connection, const void *handler)
