@@ -7,6 +7,7 @@ profile_without compression "its plugin loads only into its own release"
 test_server_begin
 IFS=.- read -r major minor patch _ < <(mariadbd --version | sed 's/.* Ver //')
 must server_with release $((major * 10000 + minor * 100 + patch)) $((major * 10000 + (minor + 1) * 100 + patch))
+NODE_CNF=$(LOCKSTEP_SERVER_PATCHES=no unpatched_settings) # as init writes them for such a server
 must cluster_prepare 1
 restart() { node_stop 1 && PATH=$unpacked/usr/sbin:$PATH node_start 1 --wsrep-new-cluster; }
 # The status plugin loads only into its own series, so lockstepctl reads the status socket.
