@@ -66,9 +66,9 @@ enum ls_rc ls_health_password_read(const char *path, struct ls_health_password *
         return ls_error_wrap(err, rc, "cannot read the password file");
     }
     if (ls_text_is_utf16(text, size)) {
-        rc =
-            ls_error_set(err, LS_E_INVAL,
-                         "the password file '%.200s' is encoded in UTF-16: save it as UTF-8", path);
+        rc = ls_error_set(err, LS_E_INVAL,
+                          "the password file is encoded in UTF-16. Save it as UTF-8: '%.200s'",
+                          path);
     } else {
         take_lines(text, out);
     }
