@@ -244,7 +244,7 @@ static void check(struct ls_provider *p, int64_t seqno, int64_t waited_us)
         ls_table_cache_close_unused(s.exclusive[i].db, s.exclusive[i].table);
     }
     free(s.exclusive);
-    ls_table_locks_detach(&c);
+    ls_own_connection_detach(&c);
     ls_build_innodb_waits_check(p, seqno);
 }
 

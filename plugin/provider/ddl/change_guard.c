@@ -304,7 +304,7 @@ static void *run_gate(void *arg)
     }
     unlatch(g);
     atomic_store(&g->gate_connection, NULL);
-    ls_table_locks_detach(&c);
+    ls_own_connection_detach(&c);
     return NULL;
 }
 
@@ -343,7 +343,7 @@ static void guard_one(struct ls_guard *g)
     if (has_gate) {
         ls_thread_join(gate);
     }
-    ls_table_locks_detach(&c);
+    ls_own_connection_detach(&c);
 }
 
 static void *run_sweeper(void *arg)

@@ -101,7 +101,7 @@ static bool await_session(struct ls_table_watch *w)
     struct ls_own_connection c;
     bool gone = ls_table_locks_attach(&c) && await_free_lock(w);
 
-    ls_table_locks_detach(&c);
+    ls_own_connection_detach(&c);
     return gone;
 }
 

@@ -85,7 +85,7 @@ static struct survey *add(struct ls_provider *p, const struct ls_survey *questio
 static void interrupt_reader(const struct survey *s)
 {
     if (s->session != NULL && !s->is_read) {
-        ls_server_interrupt(s->session->connection);
+        ls_server_interrupt(s->session->own.connection);
     }
 }
 

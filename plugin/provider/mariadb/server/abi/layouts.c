@@ -105,7 +105,7 @@ static void *attach_and_run(void *job)
     if (ls_table_locks_attach(&c)) {
         ((struct job *)job)->run(c.connection);
     }
-    ls_table_locks_detach(&c);
+    ls_own_connection_detach(&c);
     return NULL;
 }
 

@@ -200,7 +200,7 @@ static bool run_in_own_session(struct job job)
 
 static bool load(struct ls_own_session *s, const struct job *job)
 {
-    return ls_symbols.read_replica_state(s->connection) == 0;
+    return ls_symbols.read_replica_state(s->own.connection) == 0;
 }
 
 void ls_async_replica_load_position(void)
@@ -222,7 +222,7 @@ static bool add_gtid(void *connection, struct ls_server_gtid gtid)
 
 static bool advance(struct ls_own_session *s, const struct job *job)
 {
-    return load(s, job) && add_gtid(s->connection, job->gtid);
+    return load(s, job) && add_gtid(s->own.connection, job->gtid);
 }
 
 static void note_number(void *number, const struct ls_own_row *row)

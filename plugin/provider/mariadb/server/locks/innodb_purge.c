@@ -1,6 +1,7 @@
 /* Recognises a killed purge thread by its error, and revives it. */
 #include "plugin/provider/mariadb/server/locks/innodb_purge.h"
 
+#include "plugin/provider/mariadb/server/abi/own_connection.h"
 #include "plugin/provider/mariadb/server/abi/server.h"
 #include "plugin/provider/mariadb/server/abi/symbols.h"
 #include "plugin/server/constants.h"
@@ -31,11 +32,12 @@ static void *revive(void *connection)
 
 /* InnoDB's background connections live until the server shuts down, so another thread may use them.
  * Those of the allow list and of SIGHUP have thread id 0 too, but are freed at once; they are no
- * daemons. */
+ * daemons. The provider's own are, and their queries must stay killed: the server takes a table
+ * for open if it finds neither an error nor a kill. */
 static bool is_background(void *connection)
 {
-    return connection != NULL && ls_symbols.thread_id != NULL && ls_symbols.command != NULL &&
-           ls_symbols.thread_id(connection) == THREAD_OF_NO_CLIENT &&
+    return connection != NULL && !ls_own_connection_is_attached() && ls_symbols.thread_id != NULL &&
+           ls_symbols.command != NULL && ls_symbols.thread_id(connection) == THREAD_OF_NO_CLIENT &&
            ls_symbols.command(connection) == LS_COM_DAEMON;
 }
 

@@ -110,15 +110,8 @@ static bool learn_layout(void)
 
 bool ls_table_locks_attach(struct ls_own_connection *c)
 {
-    c->connection = ls_symbols.create_connection();
-    c->saved = ls_symbols.attach_connection(c->connection);
+    ls_own_connection_attach(c);
     return ls_table_locks_take(SAMPLE, SAMPLE, LS_TABLE_LOCK_WRITE, 0) && learn_layout();
-}
-
-void ls_table_locks_detach(struct ls_own_connection *c)
-{
-    ls_symbols.detach_connection(c->saved);
-    ls_symbols.destroy_connection(c->connection);
 }
 
 bool ls_table_locks_take(const char *db, const char *table, enum ls_table_lock_type type,

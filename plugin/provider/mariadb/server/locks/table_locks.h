@@ -2,6 +2,8 @@
 #ifndef LS_PROVIDER_MARIADB_SERVER_LOCKS_TABLE_LOCKS_H
 #define LS_PROVIDER_MARIADB_SERVER_LOCKS_TABLE_LOCKS_H
 
+#include "plugin/provider/mariadb/server/abi/own_connection.h"
+
 #include <stdint.h>
 
 enum ls_table_lock_type {
@@ -25,13 +27,8 @@ struct ls_table_lock {
 /* Whether this server has the symbols. Nothing below may be called otherwise. */
 bool ls_table_locks_known(void);
 
-/* Gives a thread of the provider a connection, which no list of the server shows. False: the
- * server's locks cannot be read. Detach in either case. */
-struct ls_own_connection {
-    void *connection, *saved;
-};
+/* Attaches the connection. False: the server's locks cannot be read. Detach it in either case. */
 bool ls_table_locks_attach(struct ls_own_connection *c);
-void ls_table_locks_detach(struct ls_own_connection *c);
 
 /* A lock of a TOI statement, or of an attached thread, which waits for less than a second. */
 bool ls_table_locks_take(const char *db, const char *table, enum ls_table_lock_type type,

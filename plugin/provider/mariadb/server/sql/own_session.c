@@ -25,28 +25,20 @@ static const char settings[] =
     "sql_select_limit = 18446744073709551615";
 static const char isolation[] = "SET SESSION TRANSACTION ISOLATION LEVEL REPEATABLE READ";
 
-static bool can_attach(void)
-{
-    const struct ls_symbols *s = &ls_symbols;
-
-    return s->create_connection != NULL && s->destroy_connection != NULL &&
-           s->attach_connection != NULL && s->detach_connection != NULL;
-}
-
 bool ls_own_session_known(void)
 {
     const struct ls_symbols *s = &ls_symbols;
 
-    return s->sql != NULL && (can_attach() || (ls_patches_admitted() != LS_PATCHES_ALL &&
-                                               s->begin_thread != NULL && s->end_thread != NULL));
+    return s->sql != NULL &&
+           (ls_own_connection_known() || (ls_patches_admitted() != LS_PATCHES_ALL &&
+                                          s->begin_thread != NULL && s->end_thread != NULL));
 }
 
 bool ls_own_session_open(struct ls_own_session *s)
 {
     *s = (struct ls_own_session){};
-    if (can_attach()) {
-        s->connection = ls_symbols.create_connection();
-        s->saved = ls_symbols.attach_connection(s->connection);
+    if (ls_own_connection_known()) {
+        ls_own_connection_attach(&s->own);
     } else if (ls_symbols.begin_thread() != 0) {
         return false;
     }
@@ -61,9 +53,8 @@ void ls_own_session_close(struct ls_own_session *s)
     if (s->client != NULL) {
         ls_symbols.sql->close(s->client);
     }
-    if (s->connection != NULL) {
-        ls_symbols.detach_connection(s->saved);
-        ls_symbols.destroy_connection(s->connection);
+    if (s->own.connection != NULL) {
+        ls_own_connection_detach(&s->own);
     } else {
         ls_symbols.end_thread();
     }

@@ -4,13 +4,14 @@
 #ifndef LS_PROVIDER_MARIADB_SERVER_SQL_OWN_SESSION_H
 #define LS_PROVIDER_MARIADB_SERVER_SQL_OWN_SESSION_H
 
+#include "plugin/provider/mariadb/server/abi/own_connection.h"
 #include "plugin/server/constants.h"
 
 #include <stddef.h>
 
 struct ls_own_session {
-    void *connection, *saved; /* NULL without patches */
-    void *client;             /* the service's MYSQL */
+    struct ls_own_connection own; /* NULL without patches */
+    void *client;                 /* the service's MYSQL */
 };
 
 /* Whether this server has the symbols. Nothing below may be called otherwise. */
