@@ -6,7 +6,7 @@ test_begin
 must with_plugin
 must cluster_prepare 3
 must node_start 1 --wsrep-new-cluster
-must node_start 2 --log-bin=binlog
+must node_start 2 --log-bin=binlog --default-storage-engine=Aria
 must node_start 3 --lock-wait-timeout=0 --alter-algorithm=INSTANT --enforce-storage-engine=InnoDB --log-bin=binlog
 must sql 1 "CREATE DATABASE t"
 
@@ -66,6 +66,10 @@ must run 1 "CREATE TABLE free (id INT) ENGINE=MyISAM;
     SET sql_mode = '', enforce_storage_engine = InnoDB, default_storage_engine = MyISAM; CREATE TABLE forced (id INT)"
 everywhere "enforce_storage_engine" InnoDB "$(shown engine forced)"
 everywhere "a node that enforces an engine" MyISAM "$(shown engine free)"
+must run 1 "CREATE TABLE usual (id INT)"
+everywhere "a node that was started with another default engine" InnoDB "$(shown engine usual)"
+must run 2 "CREATE TABLE its_own (id INT)"
+everywhere "  and its own statement" Aria "$(shown engine its_own)"
 must run 1 "SET innodb_compression_default = NOT @@innodb_compression_default; CREATE TABLE packed (id INT)"
 everywhere "innodb_compression_default" "$(run 1 "$(shown "MD5(create_options)" packed)")" "$(shown "MD5(create_options)" packed)"
 

@@ -78,6 +78,14 @@ unsigned ls_settings_kind_of(const char *name, bool is_of_session)
                                             : LS_SETTINGS_OF_EXPRESSIONS;
 }
 
+/* For these two the server reports the value with which it was started. */
+const char *ls_settings_stock_of(const char *name, const char *reported)
+{
+    return strcmp(name, "default_storage_engine") == 0   ? "InnoDB"
+           : strcmp(name, "enforce_storage_engine") == 0 ? ""
+                                                         : reported;
+}
+
 bool ls_settings_spare_new_table(const char *name)
 {
     return is_listed("*_storage_engine analyze_* column_compression_* group_concat_max_len "

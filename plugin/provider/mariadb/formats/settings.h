@@ -35,7 +35,7 @@ enum ls_settings_kind {
 struct ls_variable {
     char *name;    /* in lower case */
     char *type;    /* VARIABLE_TYPE */
-    char *stock;   /* DEFAULT_VALUE */
+    char *stock;   /* see ls_settings_stock_of() */
     char *members; /* ENUM_VALUE_LIST */
     enum ls_settings_kind kind;
 };
@@ -54,6 +54,10 @@ void ls_variable_values_free(struct ls_variable_values *v);
 
 /* Returns the kind of a variable that can be set, or 0 if it need not travel. */
 unsigned ls_settings_kind_of(const char *name, bool is_of_session);
+
+/* Returns the default that a record implies, which must not depend on a node's configuration.
+ * `reported` is its DEFAULT_VALUE. */
+const char *ls_settings_stock_of(const char *name, const char *reported);
 
 /* Whether this one of LS_SETTINGS_OF_STATEMENTS adds nothing to a new table's printed definition.
  */

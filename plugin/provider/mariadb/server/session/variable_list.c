@@ -36,7 +36,8 @@ static void take_variable(void *ctx, const struct ls_own_row *row)
     if (kind != 0 && variables.count < LS_SETTINGS_MAX) {
         variables.list[variables.count++] =
             (struct ls_variable){ls_strdup(text[NAME]), ls_strdup(text[TYPE]),
-                                 ls_strdup(text[STOCK]), ls_strdup(text[MEMBERS]), kind};
+                                 ls_strdup(ls_settings_stock_of(text[NAME], text[STOCK])),
+                                 ls_strdup(text[MEMBERS]), kind};
     }
 }
 
