@@ -16,6 +16,7 @@ import subprocess
 import sys
 
 import pymysql
+from pymysql.constants import ER
 
 NUMBERS = ["0", "1", "-1", "127", "128", "-129", "255", "256", "1067", "1.1", "19.99", "-0.005", "99999.99",
            "2147483648", "9223372036854775807", "18446744073709551615", "-9223372036854775808"]
@@ -112,6 +113,16 @@ def modify(targets):
     return ", ".join(f"MODIFY c{i} {target}" for i, target in enumerate(targets)) + ", FORCE"
 
 
+def has_triggers():
+    """A CREATE TRIGGER of the command ends a query that uses its table."""
+    try:
+        return CURSOR.execute("SHOW TRIGGERS") >= 3
+    except pymysql.OperationalError as error:
+        if error.args[0] != ER.LOCK_DEADLOCK:
+            raise
+        return False
+
+
 def check_copies(source, targets, values, faults):
     rows = list(zip(*(fitting(source, target, values, faults) for target in targets)))
     change = modify(targets)
@@ -120,7 +131,7 @@ def check_copies(source, targets, values, faults):
     with subprocess.Popen(command(change, "--method=copy", "--chunk-rows=1", "--pause=1h"), stdout=subprocess.PIPE,
                           stderr=subprocess.PIPE) as first:
         try:
-            while first.poll() is None and CURSOR.execute("SHOW TRIGGERS") < 3:
+            while first.poll() is None and not has_triggers():
                 CURSOR.execute("SELECT SLEEP(0.05)")
             insert("ours", rows, 100)
             while first.poll() is None and not is_copying():
