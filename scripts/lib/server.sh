@@ -179,10 +179,11 @@ node_configure() {
     host=$(node_host "$i")
     bind=${LS_OWN_PORTS:+0.0.0.0} # an address that moves belongs to nobody at the start
     bind=${bind:-$host}
+    mkdir -p "$LS_WORK/tmpdir$i" && server_owns "$LS_WORK/tmpdir$i" # not shared: see template_make
     cat >"$dir/my.cnf" <<CNF
 [mysqld]
 datadir=$dir/data
-tmpdir=$LS_WORK/tmp
+tmpdir=$LS_WORK/tmpdir$i
 socket=$dir/sock
 pid-file=$dir/pid
 log-error=$dir/error.log
