@@ -8,7 +8,6 @@
 . "$(dirname "$0")/hosts.sh"
 # shellcheck source=test/cluster/setup.sh
 . "$(dirname "$0")/setup.sh"
-other_engines keep
 test_begin
 must install -d -o mysql "$LS_WORK/srv" # all hosts share it
 must hosts_make 2
@@ -18,7 +17,7 @@ for i in 1 2; do
     must on $i install -d -o mysql $volume
     must on $i sh -c "printf '[sst]\nssl-mode=DISABLED\n' >/etc/mysql/mariadb.conf.d/55-sst.cnf"
 done
-must runs 0 1 init production
+must runs 0 1 init production --other-engines=keep
 must runs 0 2 join --yes "$(invitation 1)"
 
 log_of() { echo "$LS_WORK/db$1/var/log/lockstep-mariadb.log"; }
@@ -57,7 +56,7 @@ for transport in group script; do
     runs 0 1 doctor --json >/dev/null
     expect "doctor names the tables for the node with rsync" ctl_json \
         'sorted(f["problem"].split(": ")[1] for f in j["findings"] if f["check"] == "sst-tables") == ["t.aria.", "t.far, t.parts, t.myisam."]'
-    must on 2 sed -i "s/sst.transport=group/sst.transport=$transport/" $NODE_FILE
+    [ $transport = group ] || must on 2 sed -i "s/sst.transport=group/sst.transport=script/; /^sockopt/d; /^wsrep_sst_receive_address/d" $NODE_FILE
     must fall_behind
     must launch mariabackup
     must has_exited
