@@ -56,7 +56,8 @@ for transport in group script; do
     runs 0 1 doctor --json >/dev/null
     expect "doctor names the tables for the node with rsync" ctl_json \
         'sorted(f["problem"].split(": ")[1] for f in j["findings"] if f["check"] == "sst-tables") == ["t.aria.", "t.far, t.parts, t.myisam."]'
-    [ $transport = group ] || must on 2 sed -i "s/sst.transport=group/sst.transport=script/; /^sockopt/d; /^wsrep_sst_receive_address/d" $NODE_FILE
+    must on 2 sed -i "s/sst.transport=group/sst.transport=$transport/" $NODE_FILE
+    [ $transport = group ] || for i in 1 2; do must on $i sed -i '/^sockopt/d; /^wsrep_sst_receive_address/d' $NODE_FILE; done
     must fall_behind
     must launch mariabackup
     must has_exited
