@@ -145,7 +145,8 @@ static void on_message(struct ls_core *c, const struct ls_event *ev)
 {
     const struct ls_uuid *from = &ev->u.message.from;
     const struct ls_msg *m = ev->u.message.msg;
-    struct peer *p = core_peers_get(c, from);
+    /* The handshake refuses a peer with this node's id, which could speak in its name. */
+    struct peer *p = ls_uuid_equal(from, &c->me.id) ? NULL : core_peers_get(c, from);
     bool leads = m->type == LS_MSG_APPEND || m->type == LS_MSG_VOTE_REQ; /* or campaigns */
 
     if (p == NULL || c->role == LS_ROLE_LEFT || c->role == LS_ROLE_IDLE || c->params.isolated) {
