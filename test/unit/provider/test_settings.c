@@ -99,6 +99,26 @@ static void a_value_becomes_one_literal_that_this_server_takes(void **state)
     assert_spelt(FORMAT, "comp", NULL);
 }
 
+static void a_name_may_be_a_keyword(void **state)
+{
+    const struct ls_variable v = {"current_user", "INT", "0", "", LS_SETTINGS_OF_EXPRESSIONS};
+    struct ls_edit list = {};
+
+    assert_true(ls_settings_append(&list, &v, "1"));
+    assert_string_equal(list.text, "`current_user`=1");
+    free(list.text);
+}
+
+/* MariaDB 12 reports no default for it, and takes no NULL. */
+static void a_series_without_a_path_has_the_default_one(void **state)
+{
+    const struct ls_variable path = {"path", "VARCHAR", (char *)ls_settings_stock_of("path", ""),
+                                     "", ls_settings_kind_of("path", true)};
+
+    assert_string_equal(ls_settings_value((struct ls_piece){"\3", 1}, &path), "CURRENT_SCHEMA");
+    assert_null(ls_settings_value((struct ls_piece){"\1", 1}, &path)); /* no row depends on it */
+}
+
 static void a_record_leaves_its_event_as_it_was(void **state)
 {
     uint8_t plain[LS_EVENT_MADE_MAX];
@@ -144,6 +164,8 @@ int main(void)
         cmocka_unit_test(a_record_implies_the_defaults_of_its_kinds),
         cmocka_unit_test(an_engine_that_creates_no_table_travels),
         cmocka_unit_test(a_value_becomes_one_literal_that_this_server_takes),
+        cmocka_unit_test(a_name_may_be_a_keyword),
+        cmocka_unit_test(a_series_without_a_path_has_the_default_one),
         cmocka_unit_test(a_record_leaves_its_event_as_it_was),
         cmocka_unit_test(only_a_filter_of_a_named_source_passes),
     };

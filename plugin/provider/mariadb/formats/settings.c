@@ -20,7 +20,8 @@ static const char need_not_travel[] =
     "alter_algorithm old old_alter_table storage_engine "
     /* They can only refuse or end a statement, which an applier must not. */
     "*_timeout innodb_snapshot_isolation innodb_table_locks keep_files_on_create "
-    "max_allowed_packet max_join_size max_session_mem_used max_sp_recursion_depth "
+    "max_allowed_packet max_join_size max_open_cursors max_session_mem_used "
+    "max_sp_recursion_depth "
     "max_statement_time max_tmp_* max_user_connections sql_big_selects sql_safe_updates "
     "standard_compliant_cte tmp_* transaction_read_only tx_read_only updatable_views_with_limit "
     /* They choose a plan, a buffer or a place for temporary data. */
@@ -36,14 +37,15 @@ static const char need_not_travel[] =
     "slow_query_log sql_buffer_result sql_log_off sql_notes sql_quote_show_create "
     "sql_select_limit sql_warnings system_versioning_asof tcp_nodelay "
     /* They concern transactions, or replication itself. */
-    "autocommit binlog_* completion_type max_relay_log_size sql_slave_skip_counter "
+    "autocommit binlog_* completion_type create_tmp_table_binlog_formats max_relay_log_size "
+    "sql_slave_skip_counter "
     "transaction_isolation tx_isolation wsrep_* ";
 
 /* These travel, but no generated column can read them. */
 static const char of_statements[] =
     "*_storage_engine analyze_* column_compression_* group_concat_max_len histogram_* innodb_* "
-    "max_heap_table_size max_recursive_iterations max_sort_length mhnsw_* system_versioning_* "
-    "use_stat_tables ";
+    "max_heap_table_size max_recursive_iterations max_sort_length mhnsw_* path "
+    "system_versioning_* use_stat_tables ";
 
 static const char of_server[] = "automatic_sp_privileges innodb_default_row_format "
                                 "innodb_ft_server_stopword_table mysql56_temporal_format ";
@@ -78,18 +80,19 @@ unsigned ls_settings_kind_of(const char *name, bool is_of_session)
                                             : LS_SETTINGS_OF_EXPRESSIONS;
 }
 
-/* For these two the server reports the value with which it was started. */
+/* For the engines the server reports the value with which it was started, and for `path` none. */
 const char *ls_settings_stock_of(const char *name, const char *reported)
 {
     return strcmp(name, "default_storage_engine") == 0   ? "InnoDB"
            : strcmp(name, "enforce_storage_engine") == 0 ? ""
+           : strcmp(name, "path") == 0                   ? "CURRENT_SCHEMA"
                                                          : reported;
 }
 
 bool ls_settings_spare_new_table(const char *name)
 {
     return is_listed("*_storage_engine analyze_* column_compression_* group_concat_max_len "
-                     "histogram_* innodb_ft_* max_* system_versioning_* use_stat_tables ",
+                     "histogram_* innodb_ft_* max_* path system_versioning_* use_stat_tables ",
                      name);
 }
 
@@ -116,7 +119,9 @@ void *ls_settings_encode(const struct ls_variables *all, const struct ls_variabl
         const struct ls_variable *v = &all->list[i];
         const char *value = values->of[i];
 
-        if ((v->kind & kinds) != 0 && value != NULL && strcmp(value, v->stock) != 0 &&
+        /* Release 0.8.0 would take an omitted `path` for an empty one. */
+        if ((v->kind & kinds) != 0 && value != NULL &&
+            (strcmp(value, v->stock) != 0 || strcmp(v->name, "path") == 0) &&
             record.len + strlen(v->name) + sizeof("=") + strlen(value) <= most) {
             append(&record, v->name);
             append(&record, "=");
@@ -201,6 +206,16 @@ static void append_text(struct ls_edit *out, const char *value)
     append(out, "'");
 }
 
+/* Any other name may be a keyword. */
+void ls_settings_append_name(struct ls_edit *text, const char *name)
+{
+    const char *quote = is_listed(in_every_series, name) ? "" : "`";
+
+    append(text, quote);
+    append(text, name);
+    append(text, quote);
+}
+
 bool ls_settings_append(struct ls_edit *list, const struct ls_variable *v, const char *value)
 {
     const bool is_enum = strcmp(v->type, "ENUM") == 0;
@@ -212,7 +227,7 @@ bool ls_settings_append(struct ls_edit *list, const struct ls_variable *v, const
         return false;
     }
     append(list, list->len > 0 ? ", " : "");
-    append(list, v->name);
+    ls_settings_append_name(list, v->name);
     append(list, "=");
     if (has_members) {
         append_members(list, v->members, value);

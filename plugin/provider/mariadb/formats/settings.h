@@ -71,6 +71,8 @@ void *ls_settings_encode(const struct ls_variables *all, const struct ls_variabl
  * does not describe its kind. */
 const char *ls_settings_value(struct ls_piece record, const struct ls_variable *v);
 
+/* Appends a variable's name as SQL. */
+void ls_settings_append_name(struct ls_edit *text, const char *name);
 /* Appends "name=value" in SQL that reads alike in any session, after a comma if the list has an
  * entry. It leaves out the members of a SET that this server lacks. False: it cannot have that
  * value, and nothing was appended. */

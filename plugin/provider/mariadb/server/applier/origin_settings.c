@@ -239,7 +239,7 @@ static void *make_reset(const struct ls_binlog_event *last, size_t *size)
     for (const struct ls_variable *v = all->list; v < all->list + all->count; v++) {
         if (v->kind == LS_SETTINGS_OF_EXPRESSIONS) {
             append(&text, ", ");
-            append(&text, v->name);
+            ls_settings_append_name(&text, v->name);
             append(&text, "=DEFAULT");
         }
     }

@@ -86,7 +86,7 @@ static bool ask_globals(unsigned kinds, struct ls_variable_values *out)
     for (const struct ls_variable *v = all->list; v < all->list + all->count; v++) {
         if ((v->kind & kinds) != 0) {
             append(&query, query.len == 0 ? "SELECT @@GLOBAL." : ", @@GLOBAL.");
-            append(&query, v->name);
+            ls_settings_append_name(&query, v->name);
         }
     }
     const bool ok = query.len > 0 && ls_local_sql_ask(query.text, LS_PATIENT, take_globals,
