@@ -85,7 +85,7 @@
 #define LS_MODES_THAT_OMIT 0x7ff00ULL /* from POSTGRESQL to ANSI: dialects, and NO_..._OPTIONS */
 #define LS_WSREP_MODE_REPLICATE_MYISAM (1U << 3)
 #define LS_WSREP_MODE_REPLICATE_ARIA (1U << 4)
-/* The flag after those that 10.11 and 11.8 have. */
+/* The flag after those that the series before 12 have. */
 #define LS_WSREP_MODE_APPLIER_SKIP_FK_CHECKS_IN_IST (1ULL << 7)
 #define LS_KILL_QUERY_HARD 5
 #define LS_KILL_CONNECTION_HARD 13
@@ -179,16 +179,16 @@ enum ls_pending_error {
 #define LS_VTABLE_HEAD 2 /* words before the first function: an offset, and the type */
 /* Distances in a handler's table, from the functions of symbols.h. From before_extra: */
 #define LS_TO_EXTRA 2
+/* From read_range: */
+#define LS_RANGE_TO_INDEX_FIND (-14)
+#define LS_RANGE_TO_INDEX_READ (-13)
+#define LS_RANGE_TO_INDEX_NEXT (-12)
+#define LS_RANGE_TO_PREVIOUS (-11)
+#define LS_RANGE_TO_INDEX_FIRST (-10)
+#define LS_RANGE_TO_INDEX_LAST (-9)
+#define LS_RANGE_TO_NEXT_SAME (-8)
+#define LS_RANGE_TO_INDEX_FIND_LAST (-7)
 /* From after_scans: */
-#define LS_TO_INDEX_FIND (-25)
-#define LS_TO_INDEX_READ (-24)
-#define LS_TO_INDEX_NEXT (-23)
-#define LS_TO_PREVIOUS (-22)
-#define LS_TO_INDEX_FIRST (-21)
-#define LS_TO_INDEX_LAST (-20)
-#define LS_TO_NEXT_SAME (-19)
-#define LS_TO_INDEX_FIND_LAST (-18)
-#define LS_TO_RANGE (-11)
 #define LS_TO_TEXT_READ (-4)
 #define LS_TO_NEXT (-3)
 #define LS_TO_AT_POSITION (-2)
@@ -213,7 +213,6 @@ enum ls_pending_error {
 
 /* ---- places in objects ---- */
 
-#define LS_MALLOC_SIZE_WORD (-2)    /* where my_malloc() keeps the size of a block */
 #define LS_USER_TO_PRIV_USER 2      /* words, in a Security_context */
 #define LS_TRANSACTION_OWNER_WORD 2 /* in a wsrep::transaction */
 #define LS_TRANSACTION_ID_WORD 5
@@ -227,8 +226,7 @@ enum ls_pending_error {
 #define LS_THD_BYTES_MIN 16384
 #define LS_THD_WORDS_MAX 8192
 #define LS_THD_TIMER_WITHIN 4096          /* words */
-#define LS_THD_CLIENT_FLAG_TO_RETRIES 254 /* in bytes, up to wsrep_retry_counter */
-#define LS_THD_WSREP_XID_TO_RETRIES 240
+#define LS_THD_WSREP_XID_TO_RETRIES 240 /* in bytes, up to wsrep_retry_counter */
 #define LS_THD_LEX_WITHIN 4        /* words before the query's text */
 #define LS_TRANSACTION_WITHIN 1024 /* bytes of its wsrep::client_state */
 #define LS_TIMER_WORDS_MAX 16

@@ -82,6 +82,8 @@ INLINE void check_row()
     ROW(engine_to_position, WORD(handler, ref) - WORD(handler, ht));
     ROW(engine_to_position, WORD(handler, dup_ref) - 1 - WORD(handler, ht));
     ROW(create_table_engine_at, AT(Sql_cmd_create_table, m_storage_engine_name));
+    ROW(scans_to_range, DISTANCE(read_first_row, read_range_first));
+    ROW(client_flag_to_retries, AT(THD, wsrep_retry_counter) - AT(THD, wsrep_client_thread));
     ROW(sequence.increment, AT(SEQUENCE, increment));
     ROW(sequence.cache, AT(SEQUENCE, cache));
     ROW(sequence.round, AT(SEQUENCE, round));
@@ -125,7 +127,6 @@ INLINE void check_connections()
     ABOVE(LS_THD_BYTES_MIN, AT(THD, default_transaction) + sizeof(THD::st_transactions));
     AT_LEAST(LS_THD_WORDS_MAX, WORDS(THD));
     ABOVE(LS_THD_TIMER_WITHIN, WORD(THD, query_timer.func));
-    IS(LS_THD_CLIENT_FLAG_TO_RETRIES, AT(THD, wsrep_retry_counter) - AT(THD, wsrep_client_thread));
     IS(LS_THD_WSREP_XID_TO_RETRIES, AT(THD, wsrep_retry_counter) - AT(THD, wsrep_xid.formatID));
     AT_LEAST(LS_THD_LEX_WITHIN, WORD(THD, query_string) - WORD(THD, lex));
     AT_LEAST(LS_TIMER_WORDS_MAX, WORDS(thr_timer_t));
@@ -154,16 +155,15 @@ INLINE void check_slots()
 {
     IS(LS_VTABLE_HEAD, (sizeof(ptrdiff_t) + sizeof(std::type_info *)) / sizeof(void *));
     IS(LS_TO_EXTRA, DISTANCE(check_if_updates_are_ignored, extra));
-    IS(LS_TO_INDEX_READ, DISTANCE(read_first_row, index_read_idx_map));
-    IS(LS_TO_PREVIOUS, DISTANCE(read_first_row, index_prev));
-    IS(LS_TO_RANGE, DISTANCE(read_first_row, read_range_first));
+    IS(LS_RANGE_TO_INDEX_READ, DISTANCE(read_range_first, index_read_idx_map));
+    IS(LS_RANGE_TO_PREVIOUS, DISTANCE(read_range_first, index_prev));
     IS(LS_TO_NEXT, DISTANCE(read_first_row, rnd_next));
-    IS(LS_TO_INDEX_FIND, DISTANCE(read_first_row, index_read_map));
-    IS(LS_TO_INDEX_NEXT, DISTANCE(read_first_row, index_next));
-    IS(LS_TO_INDEX_FIRST, DISTANCE(read_first_row, index_first));
-    IS(LS_TO_INDEX_LAST, DISTANCE(read_first_row, index_last));
-    IS(LS_TO_NEXT_SAME, DISTANCE(read_first_row, index_next_same));
-    IS(LS_TO_INDEX_FIND_LAST, DISTANCE(read_first_row, index_read_last_map));
+    IS(LS_RANGE_TO_INDEX_FIND, DISTANCE(read_range_first, index_read_map));
+    IS(LS_RANGE_TO_INDEX_NEXT, DISTANCE(read_range_first, index_next));
+    IS(LS_RANGE_TO_INDEX_FIRST, DISTANCE(read_range_first, index_first));
+    IS(LS_RANGE_TO_INDEX_LAST, DISTANCE(read_range_first, index_last));
+    IS(LS_RANGE_TO_NEXT_SAME, DISTANCE(read_range_first, index_next_same));
+    IS(LS_RANGE_TO_INDEX_FIND_LAST, DISTANCE(read_range_first, index_read_last_map));
     IS(LS_TO_TEXT_READ, DISTANCE(read_first_row, ft_read));
     IS(LS_TO_AT_POSITION, DISTANCE(read_first_row, rnd_pos));
     IS(LS_TO_POSITION, DISTANCE(read_first_row, position));

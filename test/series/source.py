@@ -7,8 +7,9 @@ import tempfile
 from pathlib import Path
 
 SUITES = {"10.11": "bookworm", "11.8": "trixie"}  # the release of Debian that has each series
-PARTS = ("VERSION", "include", "sql", "strings", "mysys", "tpool", "wsrep-lib", "storage/innobase/include",
-         "storage/innobase/handler")
+PARTS = ("VERSION", "CMakeLists.txt", "include", "sql", "strings", "mysys", "tpool", "wsrep-lib",
+         "storage/innobase/include", "storage/innobase/handler")
+ALWAYS_BUILT = ("BIG_TABLES", "HAVE_QUERY_CACHE", "HAVE_RTREE_KEYS", "HAVE_SPATIAL")
 CACHE = Path(os.environ.get("XDG_CACHE_HOME", Path.home() / ".cache")) / "lockstep/server-source"
 
 
@@ -85,16 +86,25 @@ def error_header(tree: Path) -> str:
     return "".join(lines) + f"#define ER_ERROR_FIRST 1000\n#define ER_ERROR_LAST {number - 1}\n"
 
 
-def prepare(tree: Path, out: Path) -> list[str]:
-    """Writes the generated headers into `out`, and returns the compiler's options for a release build.
+def config_header(tree: Path) -> str:
+    """Returns the installed server's my_config.h, which describes the platform, with what this tree configures."""
+    text = (installed_headers() / "my_config.h").read_text()
+    text = re.sub(r"#define IO_SIZE .*", "", text)
+    options = tree / "CMakeLists.txt"
+    if options.exists() and (size := re.search(r"SET\(IO_SIZE (\d+)", options.read_text())):
+        text += f"#define IO_SIZE {size[1]}\n"
+    # Newer series always have these parts, and no longer define their names.
+    return text + "".join(f"#undef {name}\n#define {name} 1\n" for name in ALWAYS_BUILT)
 
-    my_config.h describes the platform, so that of the installed server serves every series."""
+
+def prepare(tree: Path, out: Path) -> list[str]:
+    """Writes the generated headers into `out`, and returns the compiler's options for a release build."""
     major, minor, patch = version_of(tree)
     values = {"MYSQL_VERSION_ID": f"{major}{minor:02}{patch:02}", "DOT_FRM_VERSION": "6"}
     template = (tree / "include/mysql_version.h.in").read_text()
     (out / "mysql_version.h").write_text(re.sub(r"@(\w+)@", lambda name: values.get(name[1], "0"), template))
     (out / "mysqld_error.h").write_text(error_header(tree))
     shutil.copy(tree / "include/probes_mysql_nodtrace.h.in", out / "probes_mysql_nodtrace.h")
-    shutil.copy(installed_headers() / "my_config.h", out)
+    (out / "my_config.h").write_text(config_header(tree))
     folders = [out, *(tree / f for f in ("include", "sql", "tpool", "wsrep-lib/include", "wsrep-lib/wsrep-API/v26"))]
     return ["-DHAVE_CONFIG_H", "-DMYSQL_SERVER", "-DDBUG_OFF", "-DNDEBUG", *(f"-I{folder}" for folder in folders)]

@@ -5,6 +5,7 @@
 #include "plugin/ctl/cli/server_version.h"
 #include "plugin/records/needed_settings.h"
 #include "plugin/records/patches_variable.h"
+#include "plugin/records/tested_series.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -34,7 +35,7 @@ bool ls_unpatched_is_likely(const char *version, const char *option)
 {
     const long series = ls_server_series_number(version);
 
-    return is_no(option) || (!is_yes(option) && series != 0 && series != 1011 && series != 1108);
+    return is_no(option) || (!is_yes(option) && series != 0 && !ls_series_is_tested(series));
 }
 
 static bool encrypts_tables(void)

@@ -64,7 +64,7 @@ expect "a warning names the release" log_says 1 "never tested with a server as o
 must node_stop 1
 
 # The status plugin loads only into its own series, so the warning shows the variable's text.
-must "$LS_ROOT/test/cluster/other_server.py" /usr/sbin/mariadbd "$LS_WORK/bin/mariadbd" release $((series + patch)) 110405
+must "$LS_ROOT/test/cluster/other_server.py" /usr/sbin/mariadbd "$LS_WORK/bin/mariadbd" release $((series + patch)) 110705
 must sed -i '/^plugin-load-add=lockstep_status/d' "$(node_dir 1)/my.cnf"
 LOCKSTEP_SERVER_PATCHES=yes must node_start 1 --wsrep-new-cluster
-expect "an unknown series is named" log_says 1 "lockstep_server_missing.*single-sync: .*missing: .* server series 11.4"
+expect "an unknown series is named" log_says 1 "lockstep_server_missing.*single-sync: .*missing: .* server series 11.7"

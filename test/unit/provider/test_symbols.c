@@ -65,21 +65,58 @@ static const struct ls_compat *check_server(unsigned release, const char *versio
 
 static void test_series(void **state)
 {
-    const struct ls_compat *c = check_server(120301, "12.3.1-MariaDB-log");
+    const struct ls_compat *c = check_server(130301, "13.3.1-MariaDB-log");
 
     (void)state;
     assert_true(c->untested);
-    assert_int_equal(c->release, 120301);
+    assert_int_equal(c->release, 130301);
     assert_null(ls_series());
     assert_non_null(strstr(c->missing, "wsrep_thd_UNLOCK)")); /* the last of all still fits */
     assert_false(check_server(110809, "10.6.0")->untested);
     assert_int_equal(ls_series()->number, 1108);
-    assert_true(check_server(110408, "11.8.9-MariaDB-0+deb13u1")->untested);
+    assert_true(check_server(110702, "11.8.9-MariaDB-0+deb13u1")->untested);
     assert_null(ls_series());
     assert_true(check_server(110899, "11.8.99-MariaDB-0+deb13u1")->untested);
     assert_non_null(ls_series());
     assert_false(check_server(101119, "10.11.19-MariaDB-0+deb12u1-log")->untested);
     assert_true(check_server(101119, "10.11.19-MariaDB-ubu2204")->untested);
+}
+
+/* lockstepctl decides by the list which settings a node needs, and the provider by the rows. */
+static void test_rows_are_the_tested_series(void **state)
+{
+    (void)state;
+    for (unsigned number = 1000; number < 1500; number++) {
+        char name[16];
+
+        (void)check_server(number * 100 + 1, NULL);
+        assert_int_equal(ls_series() != NULL, ls_series_is_tested(number));
+        snprintf(name, sizeof(name), "%u.%u", number / 100, number % 100);
+        assert_true(ls_series() == NULL || strstr(LS_SERIES_NAMES, name) != NULL);
+    }
+}
+
+static void test_builds_from_source(void **state)
+{
+    (void)state;
+    assert_false(check_server(120303, "12.3.3-MariaDB")->untested);
+    assert_false(check_server(110413, "11.4.13-MariaDB-log")->untested);
+    assert_true(check_server(120303, "12.3.3-MariaDB-ubu2404-log")->untested);
+    assert_non_null(ls_series());
+}
+
+/* MariaDB 12.3 has padded the header of a block from three words to four. */
+static void test_size_of_a_block(void **state)
+{
+    const size_t header[] = {1, 12, 11, 2};
+
+    (void)state;
+    (void)check_server(110809, NULL);
+    assert_int_equal(ls_series_block_size(header + 4), 11);
+    (void)check_server(120303, NULL);
+    assert_int_equal(ls_series_block_size(header + 4), 12);
+    (void)check_server(130001, NULL);
+    assert_int_equal(ls_series_block_size(header + 4), 12);
 }
 
 static void test_steps_of_a_copy(void **state)
@@ -254,6 +291,9 @@ int main(void)
         cmocka_unit_test(test_read_only_as_an_enum),
         cmocka_unit_test(test_silent_without_a_server),
         cmocka_unit_test(test_series),
+        cmocka_unit_test(test_rows_are_the_tested_series),
+        cmocka_unit_test(test_builds_from_source),
+        cmocka_unit_test(test_size_of_a_block),
         cmocka_unit_test(test_steps_of_a_copy),
         cmocka_unit_test(test_series_without_symbols),
         cmocka_unit_test(test_ready_stays_on_while_a_replica_may_run),

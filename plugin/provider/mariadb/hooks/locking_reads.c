@@ -426,13 +426,15 @@ static bool find_position_word(void)
 
 static bool wrap_reads(ls_slot_function **scans)
 {
-    return LS_HANDLER_WRAP(scans + LS_TO_INDEX_FIND, usual.find, find) &&
-           LS_HANDLER_WRAP(scans + LS_TO_INDEX_NEXT, usual.next, next) &&
-           LS_HANDLER_WRAP(scans + LS_TO_PREVIOUS, usual.previous, previous) &&
-           LS_HANDLER_WRAP(scans + LS_TO_INDEX_FIRST, usual.first, first) &&
-           LS_HANDLER_WRAP(scans + LS_TO_INDEX_LAST, usual.last, last) &&
-           LS_HANDLER_WRAP(scans + LS_TO_NEXT_SAME, usual.next_same, next_same) &&
-           LS_HANDLER_WRAP(scans + LS_TO_INDEX_FIND_LAST, usual.find_last, find_last) &&
+    ls_slot_function **range = scans + ls_series()->scans_to_range;
+
+    return LS_HANDLER_WRAP(range + LS_RANGE_TO_INDEX_FIND, usual.find, find) &&
+           LS_HANDLER_WRAP(range + LS_RANGE_TO_INDEX_NEXT, usual.next, next) &&
+           LS_HANDLER_WRAP(range + LS_RANGE_TO_PREVIOUS, usual.previous, previous) &&
+           LS_HANDLER_WRAP(range + LS_RANGE_TO_INDEX_FIRST, usual.first, first) &&
+           LS_HANDLER_WRAP(range + LS_RANGE_TO_INDEX_LAST, usual.last, last) &&
+           LS_HANDLER_WRAP(range + LS_RANGE_TO_NEXT_SAME, usual.next_same, next_same) &&
+           LS_HANDLER_WRAP(range + LS_RANGE_TO_INDEX_FIND_LAST, usual.find_last, find_last) &&
            LS_HANDLER_WRAP(scans + LS_TO_TEXT_READ, usual.next_of_text, next_of_text) &&
            LS_HANDLER_WRAP(scans + LS_TO_NEXT, usual.next_of_scan, next_of_scan) &&
            LS_HANDLER_WRAP(scans + LS_TO_AT_POSITION, usual.at_position, at_position) &&
@@ -449,7 +451,7 @@ bool ls_hook_locking_reads(void)
     ls_slot_function **scans = ls_handler_slot(ls_symbols.after_scans);
     ls_slot_function **writes = ls_handler_slot(ls_symbols.among_writes);
 
-    if (scans == NULL || writes == NULL || scans[LS_TO_RANGE] != ls_symbols.read_range ||
+    if (scans == NULL || writes == NULL || scans[ls_series()->scans_to_range] != ls_symbols.read_range ||
         !find_position_word()) {
         return false;
     }

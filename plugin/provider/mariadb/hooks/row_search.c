@@ -320,14 +320,15 @@ bool ls_hook_row_search(void)
     }
     ls_slot_function **scans = ls_handler_slot(ls_symbols.after_scans);
     ls_slot_function **writes = ls_handler_slot(ls_symbols.among_writes);
+    ls_slot_function **range = ls_handler_slot(ls_symbols.read_range);
 
-    if (scans == NULL || writes == NULL ||
-        scans[LS_TO_INDEX_READ] !=
+    if (scans == NULL || writes == NULL || range == NULL ||
+        range[LS_RANGE_TO_INDEX_READ] !=
             (ls_symbols.read_index != NULL ? ls_symbols.read_index : ls_symbols.read_index_11) ||
-        scans[LS_TO_RANGE] != ls_symbols.read_range) {
+        scans[ls_series()->scans_to_range] != ls_symbols.read_range) {
         return false;
     }
-    usual.previous = (typeof(usual.previous))scans[LS_TO_PREVIOUS];
+    usual.previous = (typeof(usual.previous))range[LS_RANGE_TO_PREVIOUS];
     if (!LS_HANDLER_WRAP(writes + LS_TO_LOCK, usual.lock, lock)) {
         return false;
     }

@@ -4,6 +4,7 @@
 
 #include "plugin/provider/mariadb/server/abi/patches.h"
 #include "plugin/provider/mariadb/server/abi/structs.h"
+#include "plugin/provider/mariadb/server/abi/series.h"
 #include "plugin/provider/mariadb/server/abi/symbols.h"
 #include "plugin/provider/mariadb/server/sql/local_sql.h"
 #include "plugin/records/feed.h"
@@ -65,7 +66,7 @@ static bool is_local(const struct ls_server_plugin *p)
 
 static size_t words_of(const struct ls_server_plugin *p)
 {
-    return (size_t)p->engine[LS_MALLOC_SIZE_WORD] / sizeof(void *);
+    return ls_series_block_size((const void *)p->engine) / sizeof(void *);
 }
 
 static const struct ls_server_plugin *engine_at(size_t slot)

@@ -55,11 +55,19 @@ static int free_entry(void *log, unsigned long cookie, unsigned long long xid)
     return cookie == NO_ENTRY ? 0 : ls_symbols.tc_log_forget(log, cookie, xid);
 }
 
+static int free_entry_12(void *log, void *connection, unsigned long cookie, unsigned long long xid)
+{
+    return cookie == NO_ENTRY ? 0 : ls_symbols.tc_log_forget_12(log, connection, cookie, xid);
+}
+
 bool ls_hook_tc_log(void)
 {
     const struct ls_symbols *s = &ls_symbols;
+    const bool is_12 = s->tc_log_forget_12 != NULL;
+    ls_slot_function *usual = is_12 ? (ls_slot_function *)s->tc_log_forget_12 : (ls_slot_function *)s->tc_log_forget;
+    ls_slot_function *ours = is_12 ? (ls_slot_function *)free_entry_12 : (ls_slot_function *)free_entry;
     void **makes = ls_slot_find_exported(s->tc_log_table, (ls_slot_function *)s->tc_log_commit);
-    void **frees = ls_slot_find_exported(s->tc_log_table, (ls_slot_function *)s->tc_log_forget);
+    void **frees = ls_slot_find_exported(s->tc_log_table, usual);
 
     if (makes == NULL || frees == NULL || s->count_recoverable == NULL ||
         s->transaction_id == NULL) {
@@ -68,7 +76,7 @@ bool ls_hook_tc_log(void)
     if (ls_server_has_binlog()) {
         return true;
     }
-    atomic_store(&is_hooked, ls_slot_replace((void *)frees, (ls_slot_function *)free_entry) &&
+    atomic_store(&is_hooked, ls_slot_replace((void *)frees, ours) &&
                                  ls_slot_replace((void *)makes, (ls_slot_function *)make_entry));
     return atomic_load(&is_hooked);
 }

@@ -95,11 +95,11 @@ static size_t find_client_flag(const char *connection)
 {
     long format = 0;
 
-    if (ls_series() == NULL || retries_at <= LS_THD_CLIENT_FLAG_TO_RETRIES) {
+    if (ls_series() == NULL || retries_at <= ls_series()->client_flag_to_retries) {
         return 0;
     }
     memcpy(&format, connection + retries_at - LS_THD_WSREP_XID_TO_RETRIES, sizeof(format));
-    return format == -1 ? retries_at - LS_THD_CLIENT_FLAG_TO_RETRIES : 0;
+    return format == -1 ? retries_at - ls_series()->client_flag_to_retries : 0;
 }
 
 /* The users of the fields call these too. */

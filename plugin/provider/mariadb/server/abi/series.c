@@ -89,17 +89,25 @@ void ls_series_permit_nearest(bool permits)
     permits_nearest = permits;
 }
 
+/* Returns the last row that is not newer than the server, or else the first. */
+static const struct ls_series *last_row(void)
+{
+    const struct ls_series *last = &ls_series_table[0];
+
+    for (size_t i = 1; i < sizeof(ls_series_table) / sizeof(ls_series_table[0]); i++) {
+        if (ls_series_table[i].number <= release / 100) {
+            last = &ls_series_table[i];
+        }
+    }
+    return last;
+}
+
 /* Returns a copy of the last row before this series, without what no check of a hook shows. */
 static const struct ls_series *nearest_row(void)
 {
     static struct ls_series nearest;
 
-    nearest = ls_series_table[0];
-    for (size_t i = 1; i < sizeof(ls_series_table) / sizeof(ls_series_table[0]); i++) {
-        if (ls_series_table[i].number < release / 100) {
-            nearest = ls_series_table[i];
-        }
-    }
+    nearest = *last_row();
     nearest.number = release / 100;
     nearest.oldest_tested = nearest.newest_tested = 0;
     nearest.completes_virtual_columns = false;
@@ -112,12 +120,7 @@ void ls_series_identify(void)
     if (release == 0) {
         release = release_of_program();
     }
-    row = NULL;
-    for (size_t i = 0; i < sizeof(ls_series_table) / sizeof(ls_series_table[0]); i++) {
-        if (ls_series_table[i].number == release / 100) {
-            row = &ls_series_table[i];
-        }
-    }
+    row = last_row()->number == release / 100 ? last_row() : NULL;
     if (row == NULL && permits_nearest && release != 0) {
         row = nearest_row();
     }
@@ -133,6 +136,11 @@ unsigned ls_series_release(void)
     return release;
 }
 
+size_t ls_series_block_size(const void *block)
+{
+    return ((const size_t *)block)[(row != NULL ? row : last_row())->block_size_word];
+}
+
 void *ls_series_binlog_engine(void)
 {
     if (row == NULL) {
@@ -144,13 +152,24 @@ void *ls_series_binlog_engine(void)
     return ls_symbols.binlog != NULL ? *ls_symbols.binlog : NULL;
 }
 
+/* The server adds "-log" while it has a log on. */
+static bool is_from_packager(const char *announced)
+{
+    const char *end = strstr(announced, VERSION_END);
+
+    if (row->packager != NULL) {
+        return strstr(announced, row->packager) != NULL;
+    }
+    return end != NULL && (strcmp(end, VERSION_END) == 0 || strcmp(end, VERSION_END "-log") == 0);
+}
+
 bool ls_series_build_is_tested(void)
 {
     const char *announced = ls_symbols.version;
     const bool names_packager = announced != NULL && parse_release(announced) == release;
 
     return row != NULL && release >= row->oldest_tested && release <= row->newest_tested &&
-           (!names_packager || strstr(announced, row->packager) != NULL);
+           (!names_packager || is_from_packager(announced));
 }
 
 /* HA_EXTRA_BEGIN_ALTER_IGNORE_COPY has taken the number of the copy's end, in some release before

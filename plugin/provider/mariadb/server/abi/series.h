@@ -3,9 +3,9 @@
 #ifndef LS_PROVIDER_MARIADB_SERVER_ABI_SERIES_H
 #define LS_PROVIDER_MARIADB_SERVER_ABI_SERIES_H
 
-#include <stddef.h>
+#include "plugin/records/tested_series.h"
 
-#define LS_SERIES_NAMES "10.11 or 11.8" /* for messages */
+#include <stddef.h>
 
 /* The slots of a storage engine's functions, in words from the start of its handlerton. */
 struct ls_engine_slots {
@@ -25,7 +25,7 @@ struct ls_sequence_layout {
 struct ls_series {
     unsigned number; /* 1011 for 10.11 */
     /* The releases that Lockstep was tested with, such as 101119 for 10.11.19, and a part of the
-     * version's text in those builds. */
+     * version's text in those builds. NULL: they were built from source, and name no packager. */
     unsigned oldest_tested, newest_tested;
     const char *packager;
     /* A handlerton begins with a transaction_participant, whose functions take no handlerton. The
@@ -34,6 +34,9 @@ struct ls_series {
     struct ls_engine_slots slots;
     size_t engine_to_position; /* the words from a handler's ht to its ref, which dup_ref follows */
     size_t create_table_engine_at; /* the name of its storage engine, in a Sql_cmd_create_table */
+    ptrdiff_t scans_to_range;      /* in a handler's virtual table, from after_scans to read_range */
+    ptrdiff_t block_size_word;     /* where my_malloc() keeps the size of a block */
+    size_t client_flag_to_retries; /* in a THD, the bytes up to wsrep_retry_counter */
     struct ls_sequence_layout sequence;
     /* An applier reads the columns that an event lacks before it computes an indexed one. */
     bool completes_virtual_columns;
@@ -55,6 +58,9 @@ static const struct ls_series ls_series_table[] = {
                .set_checkpoint = 35},
      .engine_to_position = 1,
      .create_table_engine_at = 8,
+     .scans_to_range = -11,
+     .block_size_word = -2,
+     .client_flag_to_retries = 254,
      .sequence = {.increment = 32,
                   .cache = 40,
                   .round = 48,
@@ -67,6 +73,36 @@ static const struct ls_series ls_series_table[] = {
                   .type = 0,
                   .is_unsigned = 0},
      .completes_virtual_columns = true,
+     .reuses_redo_buffers = true},
+    {.number = 1104,
+     .oldest_tested = 110413,
+     .newest_tested = 110413,
+     .packager = nullptr,
+     .has_participants = false,
+     .slots = {.savepoint = 4,
+               .commit = 8,
+               .rollback = 10,
+               .prepare = 11,
+               .commit_ordered = 9,
+               .prepare_ordered = 12,
+               .set_checkpoint = 35},
+     .engine_to_position = 2,
+     .create_table_engine_at = 24,
+     .scans_to_range = -11,
+     .block_size_word = -2,
+     .client_flag_to_retries = 254,
+     .sequence = {.increment = 32,
+                  .cache = 40,
+                  .round = 48,
+                  .restart = 56,
+                  .cycles = 64,
+                  .step = 72,
+                  .next = 80,
+                  .state = 92,
+                  .lock = 96,
+                  .type = 0,
+                  .is_unsigned = 0},
+     .completes_virtual_columns = false,
      .reuses_redo_buffers = true},
     {.number = 1108,
      .oldest_tested = 110809,
@@ -82,6 +118,39 @@ static const struct ls_series ls_series_table[] = {
                .set_checkpoint = 53},
      .engine_to_position = 2,
      .create_table_engine_at = 24,
+     .scans_to_range = -11,
+     .block_size_word = -2,
+     .client_flag_to_retries = 254,
+     .sequence = {.increment = 80,
+                  .cache = 88,
+                  .round = 96,
+                  .restart = 112,
+                  .cycles = 128,
+                  .step = 144,
+                  .next = 152,
+                  .state = 164,
+                  .lock = 168,
+                  .type = 136,
+                  .is_unsigned = 140},
+     .completes_virtual_columns = false,
+     .reuses_redo_buffers = true},
+    {.number = 1203,
+     .oldest_tested = 120303,
+     .newest_tested = 120303,
+     .packager = nullptr,
+     .has_participants = true,
+     .slots = {.savepoint = 3,
+               .commit = 7,
+               .rollback = 8,
+               .prepare = 9,
+               .commit_ordered = 16,
+               .prepare_ordered = 17,
+               .set_checkpoint = 76},
+     .engine_to_position = 3,
+     .create_table_engine_at = 24,
+     .scans_to_range = -12,
+     .block_size_word = -3,
+     .client_flag_to_retries = 253,
      .sequence = {.increment = 80,
                   .cache = 88,
                   .round = 96,
@@ -111,6 +180,9 @@ void ls_series_permit_nearest(bool permits);
 const struct ls_series *ls_series(void);
 /* Returns the server's release, such as 101119 for 10.11.19; 0 in a process that is no server. */
 unsigned ls_series_release(void);
+
+/* Returns the size of a block of my_malloc(). An unknown series counts as the nearest known one. */
+size_t ls_series_block_size(const void *block);
 
 /* Returns the binary log's handlerton. NULL: it was not found, or the series is unknown. */
 void *ls_series_binlog_engine(void);

@@ -111,7 +111,7 @@ const char *ls_server_sst_method(void)
 
 size_t ls_server_connection_size(const void *connection)
 {
-    return ((const size_t *)connection)[LS_MALLOC_SIZE_WORD];
+    return ls_series_block_size(connection);
 }
 
 bool ls_server_replicates_all_rows(void)
@@ -451,7 +451,7 @@ void ls_server_interrupt(void *connection)
     }
     s->lock_kill(connection);
     s->lock(connection);
-    s->interrupt(connection, LS_KILL_QUERY_HARD);
+    s->interrupt(connection, LS_KILL_QUERY_HARD, 0, NULL);
     s->unlock(connection);
     s->unlock_kill(connection);
 }

@@ -148,6 +148,9 @@ void ls_symbols_load(void)
         if (ls_symbols.status == NULL && ls_patches_admitted() != LS_PATCHES_ALL) {
             ls_symbols.status = ls_symbols.error_number; /* a release build gives 0 for no error */
         }
+        if (ls_symbols.interrupt == NULL) {
+            ls_symbols.interrupt = ls_symbols.interrupt_12;
+        }
         ls_symbols.data_dir = find_data_dir();
         size_t size = ls_symbols_size((const void *)ls_symbols.read_only);
         ls_symbols.read_only_size = size > 0 && size <= sizeof(long long) ? size : 1;
@@ -184,12 +187,12 @@ static bool is_found(const struct entry *e)
     return address != NULL;
 }
 
-/* Whether b is the name that a has since MariaDB 11. */
+/* Whether b is the name that a has since MariaDB 11 or 12. */
 static bool is_renamed(const struct entry *a, const struct entry *b)
 {
     size_t len = strlen(a->field);
 
-    return strncmp(a->field, b->field, len) == 0 && strcmp(b->field + len, "_11") == 0;
+    return strncmp(a->field, b->field, len) == 0 && (strcmp(b->field + len, "_11") == 0 || strcmp(b->field + len, "_12") == 0);
 }
 
 void ls_symbols_each_missing(ls_missing_fn *fn, void *ctx)

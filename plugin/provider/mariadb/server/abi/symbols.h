@@ -67,7 +67,7 @@ typedef void ls_server_error_handler(unsigned code, const char *text, unsigned l
 
 /* FN(guarantees, field, symbol, result, parameters...) and VAR(guarantees, field, symbol, type).
  * A `void *thd` is a connection. Guarantees 0: the server may lack it and nothing is lost. Of two
- * fields that differ by the suffix _11, one is enough. */
+ * fields that differ by the suffix _11 or _12, one is enough. */
 #define LS_SYMBOLS(FN, VAR) LS_HOOK_SYMBOLS(FN, VAR) LS_CALL_SYMBOLS(FN, VAR)
 
 /* The names of the methods that a storage engine inherits begin with this. */
@@ -144,6 +144,8 @@ typedef void ls_server_error_handler(unsigned code, const char *text, unsigned l
         ls_server_log_commit)                                                                      \
     FN(LS_FOR_SINGLE_SYNC, tc_log_forget, "_ZN11TC_LOG_MMAP5unlogEmy", int, void *log,             \
        unsigned long cookie, unsigned long long xid)                                               \
+    FN(LS_FOR_SINGLE_SYNC, tc_log_forget_12, "_ZN11TC_LOG_MMAP5unlogEP3THDmy", int, void *log, \
+       void *thd, unsigned long cookie, unsigned long long xid) \
     FN(LS_FOR_SINGLE_SYNC, count_recoverable, "_Z15ha_count_rw_2pcP3THDb", unsigned, void *thd,    \
        bool all)                                                                                   \
     VAR(LS_FOR_BINLOG, binlog_table, "_ZTV13MYSQL_BIN_LOG", ls_server_log_commit *const)           \
@@ -182,7 +184,9 @@ typedef void ls_server_error_handler(unsigned code, const char *text, unsigned l
     FN(LS_FOR_ROLLBACK, has_rows, "_Z28stmt_has_updated_trans_tablePK3THD", bool, const void *thd) \
     FN(LS_FOR_ROLLBACK | LS_FOR_IDS, abort_self, "wsrep_thd_self_abort", void, void *thd)          \
     FN(LS_FOR_ROLLBACK, interrupt, "_ZN3THD14awake_no_mutexE12killed_state", void, void *thd,      \
-       int how)                                                                                    \
+       int how, int error, const char *text) /* only MariaDB 12 reads the last two */ \
+    FN(LS_FOR_ROLLBACK, interrupt_12, "_ZN3THD14awake_no_mutexE12killed_stateiPKc", void, void *thd, \
+       int how, int error, const char *text)                                                                                    \
     FN(LS_FOR_ROLLBACK | LS_FOR_IDS, request_rollback, "_ZN3THD28mark_transaction_to_rollbackEb",  \
        void, void *thd, bool all)                                                                  \
     /* a client gets OK only for what was done */                                                  \

@@ -70,7 +70,7 @@ void ls_lock_holder_abort_stream(void *connection)
     s->lock(connection);
     if (is_in_state(connection, "certifying")) {
         if (ls_server_has_locked_tables(connection)) {
-            s->interrupt(connection, LS_KILL_CONNECTION_HARD);
+            s->interrupt(connection, LS_KILL_CONNECTION_HARD, 0, NULL);
         }
         s->abort_transaction(connection, connection, 1);
     }
@@ -92,7 +92,7 @@ bool ls_lock_holder_kill(unsigned long id)
                      (is_in_state(connection, "executing") ||
                       is_in_state(connection, "committed") || is_in_state(connection, "aborted"));
     if (can) {
-        s->interrupt(connection, LS_KILL_CONNECTION_HARD);
+        s->interrupt(connection, LS_KILL_CONNECTION_HARD, 0, NULL);
     }
     s->unlock(connection);
     s->unlock_kill(connection);
