@@ -50,13 +50,14 @@ enum { LS_DISK_DATA = 1, LS_DISK_LOG = 2, LS_DISK_BINLOG = 4 };
 /* Whether the server has all that cluster.transparent needs (rule 65, the switch). */
 enum ls_report_hooks { LS_HOOKS_UNKNOWN, LS_HOOKS_COMPLETE, LS_HOOKS_LACKING };
 
-/* For which guarantees the provider patches the server, and why. */
+/* Which sets of patches the provider gives the server, and why. */
 enum ls_report_patching {
     LS_PATCHING_UNKNOWN,
     LS_PATCHING_FULL,
-    LS_PATCHING_DECLINED, /* for none, because of server.patches=no */
-    LS_PATCHING_UNTESTED, /* for none, because the series is unknown */
-    LS_PATCHING_ADMITTED, /* for those that test-server has admitted on an unknown series */
+    LS_PATCHING_DECLINED, /* none, because of server.patches=no */
+    LS_PATCHING_UNTESTED, /* none, because the series is unknown */
+    LS_PATCHING_ADMITTED, /* those that test-server has admitted on an unknown series */
+    LS_PATCHING_FAILED,   /* none, because the safety patches do not fit this build */
 };
 
 /* A file system on which the node has files. */

@@ -18,9 +18,10 @@ void ls_server_row_set(json_t *row, const struct ls_report *report)
     }
     json_object_set_new(row, "server_mode", json_string(ls_patching_mode(report->patches)));
     if (report->patches != LS_PATCHING_FULL) {
-        json_object_set_new(
-            row, "server_mode_reason",
-            json_string(report->patches == LS_PATCHING_DECLINED ? "option" : "series"));
+        json_object_set_new(row, "server_mode_reason",
+                            json_string(report->patches == LS_PATCHING_DECLINED ? "option"
+                                        : report->patches == LS_PATCHING_FAILED ? "build"
+                                                                                : "series"));
     }
     if (report->hooks != LS_HOOKS_UNKNOWN && (~report->abilities & LS_ABILITIES_ALL) != 0) {
         json_t *lacks = json_array();
@@ -37,10 +38,10 @@ void ls_server_row_set(json_t *row, const struct ls_report *report)
 /* A later release shows in its member's row what it lacks for the switch. */
 static bool is_at_risk(const struct ls_facts *f, const char *entry)
 {
-    const enum ls_loss loss = ls_patching_loss(entry);
+    const unsigned set = ls_patch_set_of(entry);
 
-    return loss == LS_LOSS_SAFETY ||
-           (loss == LS_LOSS_SWITCH && ls_facts_is_on(f, "lockstep_transparent") &&
+    return set == LS_FOR_SAFETY ||
+           (set == LS_FOR_TRANSPARENT && ls_facts_is_on(f, "lockstep_transparent") &&
             !ls_facts_has(f, "lockstep_server_mode"));
 }
 
@@ -111,6 +112,10 @@ static void check_mode(struct ls_problems *p, const json_t *row)
         ls_problems_detail(p, "%s",
                            strcmp(ls_problems_field(row, "server_mode_reason"), "option") == 0
                                ? "it has server.patches=no"
+                           : strcmp(ls_problems_field(row, "server_mode_reason"), "build") == 0
+                               ? "they do not fit its build of MariaDB, as its "
+                                 "lockstep_server_missing shows. Use a stock build, or set "
+                                 "server.patches=no to keep this one"
                                : "its series of MariaDB is untested. To admit the patches that "
                                  "work, run 'lockstepctl test-server' there as root, and restart "
                                  "the node");

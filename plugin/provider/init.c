@@ -24,6 +24,7 @@
 #include "plugin/provider/mariadb/admission.h"
 #include "plugin/provider/mariadb/hooks/exempt.h"
 #include "plugin/provider/mariadb/hooks/hooks.h"
+#include "plugin/provider/mariadb/self_check.h"
 #include "plugin/provider/mariadb/server/abi/mirror.h"
 #include "plugin/provider/mariadb/server/abi/patches.h"
 #include "plugin/provider/mariadb/server/abi/series.h"
@@ -236,12 +237,9 @@ static enum ls_rc load_options(struct ls_provider *p, const struct wsrep_init_ar
     return rc;
 }
 
-/* Looks up what server.patches permits, and installs the first hooks. */
-static void find_server(struct ls_provider *p, const struct ls_provider_settings *s)
+/* Looks up what the node's patches permit, and installs the first hooks. */
+static void find_server(struct ls_provider *p)
 {
-    ls_admission_decide_patches(s);
-    ls_symbols_load();
-    ls_series_identify();
     ls_innodb_find(&p->innodb);
     ls_session_find();
     ls_exempt_find();
@@ -273,12 +271,18 @@ wsrep_status_t ls_init_provider(wsrep_t *self, const struct wsrep_init_args *arg
     atomic_store(&server_logger, args->logger_cb);
     ls_logger_set_sink(log_to_server);
     ls_info("Lockstep %s, interface version %s", LS_VERSION, WSREP_INTERFACE_VERSION);
+    if (ls_self_check_asked(args->options) != 0) {
+        ls_admission_try_patches(ls_self_check_asked(args->options));
+        find_server(p);
+        ls_self_check_perform(&p->innodb);
+    }
     enum ls_rc rc = load_options(p, args, &settings, &err);
     if (rc != LS_OK) {
         ls_error_log("The provider cannot start: %s", err.text);
         return WSREP_NODE_FAIL;
     }
-    find_server(p, &settings);
+    ls_admission_decide_patches(&settings);
+    find_server(p);
     rc = ls_mirror_open(&err); /* a restore needs no safe settings */
     if (ls_restore_is_asked(args->options)) {
         return init_restore(self);
@@ -286,7 +290,7 @@ wsrep_status_t ls_init_provider(wsrep_t *self, const struct wsrep_init_args *arg
     ls_prepare_serve(p);
     ls_client_replace_init(p, ls_commit_release_forgotten);
     ls_guard_serve(p);
-    ls_compat_check(&p->compat, &p->innodb);
+    ls_compat_check(&p->compat);
     ls_compat_warn(&p->compat);
     ls_compat_choose_redo_hook(&p->compat, settings.redo_hook);
     if (rc == LS_OK) {

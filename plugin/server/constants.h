@@ -225,10 +225,10 @@ enum ls_pending_error {
 
 #define LS_THD_BYTES_MIN 16384
 #define LS_THD_WORDS_MAX 8192
-#define LS_THD_TIMER_WITHIN 4096          /* words */
+#define LS_THD_TIMER_WITHIN 4096        /* words */
 #define LS_THD_WSREP_XID_TO_RETRIES 240 /* in bytes, up to wsrep_retry_counter */
-#define LS_THD_LEX_WITHIN 4        /* words before the query's text */
-#define LS_TRANSACTION_WITHIN 1024 /* bytes of its wsrep::client_state */
+#define LS_THD_LEX_WITHIN 4             /* words before the query's text */
+#define LS_TRANSACTION_WITHIN 1024      /* bytes of its wsrep::client_state */
 #define LS_TIMER_WORDS_MAX 16
 #define LS_VISITOR_WORDS_MAX 4 /* the fields of an MDL_wait_for_graph_visitor */
 #define LS_MDL_WAIT_INTS_MAX 128

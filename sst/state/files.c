@@ -72,6 +72,11 @@ static const struct ls_state_file files[] = {
     ROW("lockstep-recovery.sock", START, REMOVED, REMOVED, REMOVED),
     /* Its pid file */
     ROW("lockstep-recovery.pid", START, REMOVED, REMOVED, REMOVED),
+    /* The result of the [self-check](patches.md#the-self-check) for this build of MariaDB and of
+       Lockstep. Removing the file repeats the check at the next start */
+    ROW("lockstep-self-check.dat", NODE, WITH_DATABASE, REMOVED, REMOVED),
+    /* The server's output, if that check has not ended */
+    ROW("lockstep-self-check.log", START, STAYS, REMOVED, REMOVED),
     /* The query for the view that the database has stored */
     ROW("lockstep-view.sql", START, REMOVED, REMOVED, REMOVED),
     /* Its result */

@@ -23,3 +23,5 @@ server_with() { "$LS_ROOT/test/cluster/other_server.py" "$(command -v mariadbd)"
 # tests CODE ARG...
 tests() { exits_with "$1" env TMPDIR="$LS_WORK/lab" "$(ctl_program)" test-server "${@:2}"; }
 left_nothing() { [ -z "$(ls -A "$LS_WORK/lab")" ] && ! pgrep -af "$LS_WORK/lab/"; }
+# Whether the installed server is one of the builds that need no self-check.
+is_known_build() { [[ $(mariadbd --version) = *+deb1[23]u* ]]; }

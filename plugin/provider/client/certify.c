@@ -231,7 +231,7 @@ static void tell_client(uint32_t flags, const char *reason)
 {
     if ((flags & LS_WS_TRX_END) == 0) {
         ls_info("A streamed transaction gets error 1213. %s", reason);
-    } else if (ls_hooks_have("error-handler")) {
+    } else if (ls_hooks_have(LS_FOR_SAFETY)) {
         ls_server_explain_failure(reason);
     } else {
         (void)ls_server_fail_statement(reason); /* nothing would reword the server's own error */

@@ -11,7 +11,6 @@
 #include "plugin/sql/needs.h"
 #include "plugin/sql/statement.h"
 
-#include <stdatomic.h>
 #include <stdlib.h>
 
 static unsigned ability_if(bool has, enum ls_ability ability)
@@ -19,30 +18,13 @@ static unsigned ability_if(bool has, enum ls_ability ability)
     return has ? (unsigned)ability : 0;
 }
 
-/* Each key of a transaction asks, and finding a hook takes a lock. These hooks stay once they are
- * installed, so only the missing ones are looked up again. */
 static unsigned abilities_of_hooks(void)
 {
-    static const struct {
-        enum ls_ability ability;
-        const char *hook, *second_hook;
-    } needs[] = {
-        {LS_CAN_CREATE_CACHED_SEQUENCE, "sequence-ddl", NULL},
-        {LS_CAN_SHARE_IDS, "generated-ids", NULL},
-        {LS_CAN_SHARE_LOCKS, "named-locks", NULL},
-        {LS_CAN_SHARE_SEQUENCES, "sequence-values", NULL},
-        {LS_CAN_SHARE_EVENTS, "event-job", NULL},
-        {LS_CAN_CONVERT_ENGINES, "create-table", "alter-table"},
-    };
-    static atomic_uint found;
+    const unsigned of_switch = LS_CAN_CREATE_CACHED_SEQUENCE | LS_CAN_SHARE_IDS |
+                               LS_CAN_SHARE_LOCKS | LS_CAN_SHARE_SEQUENCES | LS_CAN_SHARE_EVENTS;
 
-    for (size_t i = 0; i < sizeof(needs) / sizeof(needs[0]); i++) {
-        if ((atomic_load(&found) & needs[i].ability) == 0 && ls_hooks_have(needs[i].hook) &&
-            (needs[i].second_hook == NULL || ls_hooks_have(needs[i].second_hook))) {
-            atomic_fetch_or(&found, needs[i].ability);
-        }
-    }
-    return atomic_load(&found);
+    return (ls_hooks_have(LS_FOR_TRANSPARENT) ? of_switch : 0) |
+           ability_if(ls_hooks_have(LS_FOR_SAFETY), LS_CAN_CONVERT_ENGINES);
 }
 
 unsigned ls_abilities_of_server(void)

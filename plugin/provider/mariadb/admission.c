@@ -1,9 +1,9 @@
 /* See admission.h. */
 #include "plugin/provider/mariadb/admission.h"
 
-#include "plugin/provider/mariadb/guarantees.h"
-#include "plugin/provider/mariadb/server/abi/patches.h"
+#include "plugin/provider/mariadb/self_check.h"
 #include "plugin/provider/mariadb/server/abi/series.h"
+#include "plugin/provider/mariadb/server/abi/server.h"
 #include "plugin/provider/mariadb/server/abi/symbols.h"
 #include "plugin/records/checked_build.h"
 #include "plugin/records/patching.h"
@@ -11,6 +11,7 @@
 #include "wsrep/base/logger.h"
 #include "wsrep/os/build_id.h"
 #include "wsrep/os/file.h"
+#include "wsrep/os/process.h"
 
 #include <limits.h>
 #include <stdio.h>
@@ -20,7 +21,8 @@
 #define RECORD_MAX 4096
 
 static enum ls_report_patching patching = LS_PATCHING_FULL;
-static bool is_trial;
+static unsigned asked, checked; /* the second: those whose symbols exist */
+static struct ls_gaps gaps;
 
 /* Sets the path of this build's record with that ending. False: there is none. */
 static bool find_record(const char *ending, char path[PATH_MAX])
@@ -41,7 +43,7 @@ static bool find_record(const char *ending, char path[PATH_MAX])
     return false;
 }
 
-static ls_guarantee_set read_admitted(void)
+static unsigned read_admitted(void)
 {
     const char *trial = getenv(LS_CHECKED_BUILDS_TRIAL);
     struct ls_error err = {};
@@ -50,53 +52,102 @@ static ls_guarantee_set read_admitted(void)
 
     if (trial != NULL) {
         return strcmp(trial, LS_CHECKED_BUILDS_TRY_ALL) == 0 ? LS_PATCHES_ALL
-                                                             : ls_guarantees_complete_in(trial);
+                                                             : ls_patch_sets_complete_in(trial);
     }
     if (!find_record(LS_CHECKED_BUILDS_ADMITTED, path)) {
-        return LS_PATCHES_NONE;
+        return 0;
     }
     if (ls_file_read_small(path, RECORD_MAX, &text, &size, &err) != LS_OK) {
         ls_warn("Cannot read which patches are admitted for this server, so it gets none: %s. Run "
                 "'lockstepctl test-server' as root again",
                 err.text);
-        return LS_PATCHES_NONE;
+        return 0;
     }
-    const ls_guarantee_set admitted = ls_guarantees_complete_in(text);
+    const unsigned admitted = ls_patch_sets_complete_in(text);
     free(text);
     return admitted;
 }
 
-/* What belongs to no guarantee has no check, so it takes a server that has passed all on safety. */
-static bool is_safe_throughout(ls_guarantee_set admitted)
+static void ask(const struct ls_provider_settings *settings)
 {
-    for (const struct ls_guarantee_row *g = ls_guarantees; g->name != NULL; g++) {
-        if ((admitted & g->bit) == 0 && g->bit != LS_FOR_REDO &&
-            ls_patching_loss(g->name) == LS_LOSS_SAFETY) {
-            return false;
-        }
-    }
-    return true;
-}
-
-void ls_admission_decide_patches(const struct ls_provider_settings *settings)
-{
-    ls_guarantee_set admitted = LS_PATCHES_ALL;
-
     ls_series_permit_nearest(false);
     ls_series_identify();
     if (settings->server_patches == LS_SERVER_PATCHES_NO) {
         patching = LS_PATCHING_DECLINED;
-        admitted = LS_PATCHES_NONE;
+        asked = 0;
     } else if (settings->server_patches == LS_SERVER_PATCHES_YES || ls_series() != NULL) {
         patching = LS_PATCHING_FULL;
+        asked = LS_PATCHES_ALL;
     } else {
-        is_trial = getenv(LS_CHECKED_BUILDS_TRIAL) != NULL;
-        admitted = read_admitted();
-        admitted |= is_safe_throughout(admitted) ? LS_PATCHES_GENERAL : 0;
-        patching = admitted != LS_PATCHES_NONE ? LS_PATCHING_ADMITTED : LS_PATCHING_UNTESTED;
+        asked = read_admitted();
+        patching = asked != 0 ? LS_PATCHING_ADMITTED : LS_PATCHING_UNTESTED;
     }
-    ls_series_permit_nearest(patching == LS_PATCHING_ADMITTED);
-    ls_patches_admit(admitted);
+}
+
+static void use(unsigned sets)
+{
+    ls_patches_choose(sets);
+    ls_symbols_load(ls_patches_have(LS_FOR_SAFETY));
+    ls_series_permit_nearest(ls_patches_have(LS_FOR_SAFETY));
+    ls_series_identify();
+}
+
+/* A server whose wsrep_abort_thd takes the victim's lock would hang, because its caller here holds
+ * that already. */
+static void check_symbols(void)
+{
+    ls_symbols_each_missing(ls_gaps_add, &gaps);
+    if (ls_series_abort_locks_victim()) {
+        ls_gaps_add(&gaps, "the wsrep_abort_thd of a current release", LS_FOR_SAFETY);
+    }
+}
+
+/* Only a result without gaps is kept, so that a passing cause, such as a full disk, costs the
+ * patches for one start alone. */
+static void check_build(bool is_forced)
+{
+    struct ls_gaps found = {};
+    struct ls_error err = {};
+
+    if (!ls_self_check_recall(checked, &found) && !ls_series_build_is_known()) {
+        ls_info("Checking that Lockstep's patches take effect in this build of MariaDB");
+        const enum ls_rc rc = ls_self_check_run(checked, &found, &err);
+
+        if (rc != LS_OK) {
+            ls_warn("Cannot check the patches: %s", err.text);
+            ls_gaps_add(&found, "a self-check, which could not run", is_forced ? 0 : LS_FOR_SAFETY);
+        } else if (found.sets == 0) {
+            (void)ls_self_check_keep(checked, &found, NULL); /* else it is repeated */
+        }
+    }
+    ls_gaps_add_lines(&gaps, found.lines);
+}
+
+void ls_admission_decide_patches(const struct ls_provider_settings *settings)
+{
+    gaps = (struct ls_gaps){};
+    ask(settings);
+    use(asked);
+    if (!ls_server_has_tables()) {
+        patching = LS_PATCHING_FULL;
+        asked = 0;
+    }
+    if (asked != 0) {
+        check_symbols();
+    }
+    checked = ls_patch_sets_usable(asked & ~gaps.sets);
+    if (checked != 0) {
+        check_build(settings->server_patches == LS_SERVER_PATCHES_YES);
+    }
+    use(asked & ~gaps.sets);
+    if (asked != 0 && !ls_patches_have(LS_FOR_SAFETY)) {
+        patching = LS_PATCHING_FAILED;
+    }
+}
+
+void ls_admission_try_patches(unsigned sets)
+{
+    use(sets);
 }
 
 enum ls_report_patching ls_admission_patching(void)
@@ -104,9 +155,43 @@ enum ls_report_patching ls_admission_patching(void)
     return patching;
 }
 
-bool ls_admission_omits(ls_guarantee_set guarantee)
+unsigned ls_admission_asked(void)
 {
-    return !is_trial && !ls_patches_permit(guarantee);
+    return asked;
+}
+
+const struct ls_gaps *ls_admission_gaps(void)
+{
+    return &gaps;
+}
+
+void ls_admission_confirm(const struct ls_innodb *innodb)
+{
+    struct ls_gaps found = {};
+    struct ls_error err = {};
+    char list[LS_GAPS_TEXT_SIZE];
+
+    ls_gaps_add_of_started(&found, innodb);
+    if (found.sets == 0) {
+        return;
+    }
+    LS_EACH_PATCH_SET (set) {
+        if ((found.sets & set) != 0) {
+            ls_error_log("The %s patches do not fit this server, which lacks: %s",
+                         ls_patch_set_name(set), ls_gaps_list(&found, set, list));
+        }
+    }
+    ls_gaps_add_lines(&found, gaps.lines);
+    if (ls_self_check_keep(checked, &found, &err) == LS_OK) {
+        ls_logger_write(LS_LOGGER_FATAL, "The server aborts before it serves, and its data are "
+                                         "intact. Start it again: it then runs without them");
+    } else {
+        ls_logger_write(LS_LOGGER_FATAL,
+                        "The server aborts before it serves, and its data are intact. Start it "
+                        "with server.patches=no, because it cannot note that result: %s",
+                        err.text);
+    }
+    ls_process_abort();
 }
 
 bool ls_admission_covers_redo(void)

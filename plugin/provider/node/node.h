@@ -61,6 +61,7 @@
  *   ls-source      starts the threads of an asynchronous replica (node/source_start.h)
  *   ls-source-sql  runs one step for that replica (mariadb/server/durability/async_replica.h)
  *   ls-layouts     verifies layouts with a connection of its own (mariadb/server/abi/layouts.h)
+ *   ls-self-check  runs only in the throwaway server of mariadb/self_check.h
  *   ls-revive      revives InnoDB's purge after DDL has killed it
  *                  (mariadb/server/locks/innodb_purge.h)
  *   dns            resolves one name (wsrep/os/dns.c)

@@ -1,10 +1,8 @@
 /* See restrictions.h. */
 #include "plugin/provider/node/restrictions.h"
 
-#include "plugin/provider/mariadb/admission.h"
 #include "plugin/provider/mariadb/server/abi/mirror.h"
 #include "plugin/provider/mariadb/server/abi/server.h"
-#include "plugin/provider/mariadb/server/abi/symbols.h"
 #include "plugin/provider/mariadb/server/session/session.h"
 #include "plugin/provider/mariadb/server/sql/guard_plugin.h"
 #include "plugin/provider/mariadb/server/sql/local_sql.h"
@@ -18,11 +16,6 @@
 
 #define TEXT_SIZE 512 /* the server cuts an error there */
 
-static bool lacks(ls_guarantee_set guarantee)
-{
-    return ls_mirror_is_open() && ls_admission_omits(guarantee);
-}
-
 static bool is_in_force(struct ls_provider *p)
 {
     return ls_node_format(p) >= LS_FORMAT_RESTRICTIONS;
@@ -30,12 +23,12 @@ static bool is_in_force(struct ls_provider *p)
 
 static bool repeats_statements(void)
 {
-    return lacks(LS_FOR_ANSWERS) && ls_mirror_autocommit_retries() > 0;
+    return ls_mirror_is_open() && ls_mirror_autocommit_retries() > 0;
 }
 
 const char *ls_restrictions_missing_setting(void)
 {
-    if (lacks(LS_FOR_ROLLBACK) && !ls_server_has_binlog()) {
+    if (ls_mirror_is_open() && !ls_server_has_binlog()) {
         return LS_NEEDS_BINLOG;
     }
     if (ls_guard_plugin_is_missing()) {
@@ -68,8 +61,7 @@ bool ls_restrictions_refuse_write(struct ls_provider *p)
 
 bool ls_restrictions_permit_streams(struct ls_provider *p)
 {
-    return (!lacks(LS_FOR_ROLLBACK) && !lacks(LS_FOR_DEADLOCK)) ||
-           !atomic_load(&p->state.storage_up) || !is_in_force(p);
+    return !ls_mirror_is_open() || !atomic_load(&p->state.storage_up) || !is_in_force(p);
 }
 
 void ls_restrictions_report(struct ls_provider *p)
@@ -94,7 +86,7 @@ static void force_rows(void)
 {
     static atomic_bool is_forced;
 
-    if (lacks(LS_FOR_KEYS) && ls_own_session_known() && !atomic_load(&is_forced)) {
+    if (ls_mirror_is_open() && ls_own_session_known() && !atomic_load(&is_forced)) {
         atomic_store(&is_forced, set_global("SET GLOBAL wsrep_forced_binlog_format = ROW"));
     }
 }
@@ -107,7 +99,7 @@ void ls_restrictions_enforce(struct ls_provider *p)
         ls_info("wsrep_retry_autocommit is 0 now, because this node runs without patches "
                 "(server.patches): a repeated statement could store other values");
     }
-    if (lacks(LS_FOR_ROLLBACK) && ls_server_has_binlog() && ls_mirror_limits_caches() &&
+    if (ls_mirror_is_open() && ls_server_has_binlog() && ls_mirror_limits_caches() &&
         set_global(
             "SET GLOBAL max_binlog_cache_size = DEFAULT, max_binlog_stmt_cache_size = DEFAULT")) {
         ls_warn(

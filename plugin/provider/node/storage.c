@@ -2,6 +2,7 @@
  * settings. */
 #include "plugin/provider/node/storage.h"
 
+#include "plugin/provider/mariadb/admission.h"
 #include "plugin/provider/mariadb/hooks/failed_statement.h"
 #include "plugin/provider/mariadb/hooks/hooks.h"
 #include "plugin/provider/mariadb/hooks/read_lock.h"
@@ -96,7 +97,8 @@ void ls_node_storage_up(struct ls_provider *p)
     }
     ls_hooks_install(LS_HOOKS_ENGINES_UP);
     if (is_first) {
-        ls_compat_recheck(&p->compat, &p->innodb);
+        ls_admission_confirm(&p->innodb);
+        ls_compat_note_redo_hook(&p->compat);
         ls_node_binlog_open(p);
         check_binlog_lead(p);
         ls_read_lock_watch(sync_for_snapshot, p);

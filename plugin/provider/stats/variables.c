@@ -102,7 +102,7 @@
       in->p->settings.gcache_size_given ? "gcache.size" : "log.disk_share")                        \
     X(log_encrypted, put_flag, ls_inputs_log(in)->stats.encrypted)                                 \
     X(log_keys, put_log_keys, in->p)                                                               \
-    X(server_missing, put_text, ls_compat_missing(&in->p->compat, ROOM(LS_COMPAT_TEXT_SIZE)))      \
+    X(server_missing, put_text, in->p->compat.missing)                                             \
     X(server_build, put_text, in->p->compat.build)                                                 \
     X(server_tested, put_flag, !in->p->compat.untested)                                            \
     X(role, put_text, in->all->self.replica ? "replica" : "voter")                                 \
@@ -157,7 +157,7 @@
     X(server_mode, put_text, ls_patching_mode(in->p->compat.patches))                              \
     X(server_omitted, put_text, in->p->compat.omitted)                                             \
     X(server_series_tested, put_flag, in->p->compat.oldest != 0)                                   \
-    X(server_notes, put_text, ls_compat_notes(&in->p->compat, ROOM(LS_COMPAT_NOTES_SIZE)))
+    X(server_notes, put_text, ls_compat_notes(&in->p->compat))
 
 #define ROOM(size) ((char[size]){})
 

@@ -1,7 +1,8 @@
 /* See facts.h. */
 #include "plugin/provider/transparent/facts.h"
 
-#include "plugin/provider/mariadb/server/abi/symbols.h"
+#include "plugin/provider/mariadb/server/abi/patches.h"
+#include "plugin/provider/mariadb/server/abi/server.h"
 #include "plugin/provider/node/node.h"
 
 #include "sst/state/recovery_marks.h"
@@ -13,7 +14,7 @@ static atomic_bool is_declined;
 
 bool ls_node_transparent_is_possible(void)
 {
-    return ls_symbols_cover(LS_FOR_TRANSPARENT);
+    return ls_patches_have(LS_FOR_TRANSPARENT);
 }
 
 bool ls_node_transparent_seed(struct ls_provider *p)
@@ -63,5 +64,6 @@ enum ls_report_hooks ls_node_transparent_hooks(const struct ls_provider *p)
     if (!atomic_load(&p->state.storage_up)) {
         return LS_HOOKS_UNKNOWN;
     }
-    return p->compat.lacks_transparent ? LS_HOOKS_LACKING : LS_HOOKS_COMPLETE;
+    return ls_server_has_tables() && !ls_patches_have(LS_FOR_TRANSPARENT) ? LS_HOOKS_LACKING
+                                                                          : LS_HOOKS_COMPLETE;
 }

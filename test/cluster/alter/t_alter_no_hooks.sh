@@ -14,7 +14,7 @@ must cluster_start 1
 must rows_table m 100
 
 must ctl_exits 1 1 doctor --json
-expect "doctor says what is lost" ctl_said "build-ahead: a long ALTER TABLE stops all writes"
+expect "doctor says what is lost" ctl_said "this node lacks .*build-ahead"
 expect "alter adds an index" ctl_exits 0 1 alter t.m "ADD INDEX wanted (n)" --json
 expect "  online, and not by a plain statement" ctl_json "j['method'] == 'online' and not j['built_ahead']"
 expect "  which is there" has wanted 1

@@ -3,12 +3,6 @@
 # shellcheck shell=bash source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
 test_begin
-if [ -n "${UNHELD:-}" ]; then
-    # shellcheck source=test/cluster/lacking.sh
-    . "$(dirname "$0")/lacking.sh"
-    must lacking_server com_status_vars
-    PATH=$LS_WORK/bin:$PATH
-fi
 must cluster_start 2
 
 schema() {

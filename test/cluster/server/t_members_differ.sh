@@ -7,7 +7,8 @@
 node_options "cluster.transparent=yes"
 test_begin
 must with_plugin
-must lacking_server _ZTV23Sql_cmd_create_sequence wsrep_user
+must lacking_server wsrep_user # so it runs without patches
+NODE_CNF+=$'\n'$(LOCKSTEP_SERVER_PATCHES=no unpatched_settings | grep -v plugin-dir)
 must cluster_prepare 3
 must node_start 1 --wsrep-new-cluster
 must node_start 2
@@ -21,8 +22,8 @@ expect "so is a proxy grant" fails_for "server of node3 cannot .*apply GRANT PRO
 expect_same "  on every node" 0 "$(sql 2 "SELECT COUNT(*) FROM mysql.proxies_priv WHERE User = 'bob'")"
 for i in 1 2 3; do expect "  and the advice works on node$i" sql $i "SET wsrep_on = OFF; GRANT PROXY ON ann TO bob"; done
 must all_synced 1 2 3
-expect "that member takes writes" sql 3 "INSERT INTO t.k VALUES (NEXTVAL(t.s))"
-expect "its row names what it lacks" grep -q '"name":"node3".*"server_lacks":\["cached-sequences","proxy-grants"\]' \
+expect "that member takes writes" sql 3 "INSERT INTO t.k VALUES ('taken')"
+expect "its row names what it lacks" grep -q '"name":"node3".*"server_lacks":\["cached-sequences","proxy-grants"' \
     <<<"$(sql 1 "SHOW STATUS LIKE 'lockstep_member_row%'")"
 
 has_left() { [ "$(status 3 wsrep_cluster_status)" = Disconnected ] && cluster_has_size 1 2; }

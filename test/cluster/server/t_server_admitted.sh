@@ -1,6 +1,6 @@
 # shellcheck shell=bash
-# A server of an unknown series runs without patches, which is a note. test-server admits just the guarantees that hold without
-# the others, and takes back one that fails.
+# A server of an unknown series runs without patches, which is a note. test-server admits just the sets of patches that
+# hold wholly, and takes back one that fails.
 # shellcheck source=test/cluster/test_server.sh
 . "$(dirname "$0")/test_server.sh"
 profile_without compression "its plugin loads only into its own release"
@@ -13,7 +13,7 @@ restart() { node_stop 1 && PATH=$unpacked/usr/sbin:$PATH node_start 1 --wsrep-ne
 # The status plugin loads only into its own series, so lockstepctl reads the status socket.
 shows() { ctl_exits 0 1 status --json && ctl_json "j['nodes'][0]['server_mode'] == '$1' and [p['level'] for p in j['problems']
     if p['code'].startswith('server-')] == ['note'] * ('$1' != 'patched')"; }
-# Without the patches of `rollback`, the events of a savepoint stay in the write-set.
+# Without the safety patches, the events of a savepoint stay in the write-set.
 rolled_back_bytes() {
     local before
     sql 1 "CREATE OR REPLACE DATABASE d; CREATE TABLE d.t (id SERIAL, b BLOB)" && before=$(status 1 wsrep_repl_data_bytes) &&
@@ -28,11 +28,12 @@ expect "  and status names the way to patches" ctl_said "test-server"
 expect "  as does doctor" advises_test
 expect "  and the log has no warning" eval '! log_says 1 "Warning.*(lacks internals|never tested)"'
 
-must "$LS_ROOT/test/cluster/other_server.py" "$PROVIDER" "$LS_WORK/without.so" feign ls_hook_sync_callback
-expect "test-server succeeds although a guarantee fails" tests 0 "$unpacked" --json --provider="$LS_WORK/without.so" \
-    --only=unpatched --only=rollback --only=replace --only=build-ahead
-expect "  and admits neither that, nor one whose needs are open" ctl_json "j['admitted'] == ['rollback'] and
-    [g['result'] for g in j['guarantees']] == ['holds', 'holds', 'fails', 'holds']"
+expect "test-server admits nothing while a guarantee of safety is untested" tests 0 "$unpacked" --json --only=unpatched --only=rollback
+expect "  although the others hold" ctl_json "j['admitted'] == [] and [g['result'] for g in j['guarantees']] == ['holds', 'holds']"
+must "$LS_ROOT/test/cluster/other_server.py" "$PROVIDER" "$LS_WORK/without.so" feign ls_hook_row_search
+expect "it succeeds although a guarantee fails" tests 0 "$unpacked" --json --provider="$LS_WORK/without.so"
+expect "  and admits all sets but that one" ctl_json "[g['name'] for g in j['guarantees'] if g['result'] != 'holds'] == ['row-search'] and
+    {'rollback', 'transparent'} < set(j['admitted']) and 'single-sync' not in j['admitted']"
 expect "doctor asks no more" eval '! advises_test'
 must restart
 expect "the node has those patches" eventually shows partial

@@ -7,8 +7,12 @@ test_server_begin
 
 must server_with stub thr_set_sync_wait_callback
 expect "a server in which one function does nothing fails" tests 1 "$unpacked" --json --only=replace --only=rollback
-expect "  by its behaviour, and only where it matters" ctl_json "[(g['name'], g['result'], g['missing']) for g in j['guarantees']] ==
-    [('rollback', 'holds', None), ('replace', 'fails', None)] and 'different tables' in j['guarantees'][1]['detail']"
+if is_known_build; then
+    expect "  by its behaviour, and only where it matters" ctl_json "[(g['name'], g['result'], g['missing']) for g in j['guarantees']] ==
+        [('rollback', 'holds', None), ('replace', 'fails', None)] and 'different tables' in j['guarantees'][1]['detail']"
+else
+    expect "  at the self-check" ctl_json "all(g['result'] == 'fails' and 'before_sync_wait' in g['missing'] for g in j['guarantees'])"
+fi
 expect "  and nothing is left" left_nothing
 
 expect "an unknown guarantee is refused" tests 2 --only=nothing

@@ -4,6 +4,7 @@
 # shellcheck source=test/cluster/test_server.sh
 . "$(dirname "$0")/test_server.sh"
 test_server_begin
+is_known_build || test_skip "the self-check would notice such a hook first"
 
 must "$LS_ROOT/scripts/check-hooks" --list >"$LS_WORK/hooks"
 while read -r name function check; do

@@ -1,17 +1,18 @@
 /* The server adapter in situations that no installable server offers. Stand-ins are put into the
  * table of symbols; test/cluster/server/t_server_symbols.sh has the real server. */
 #include "plugin/provider/mariadb/compat.h"
+#include "plugin/provider/mariadb/gaps.h"
 #include "plugin/provider/mariadb/hooks/error_handler.h"
 #include "plugin/provider/mariadb/server/abi/series.h"
 #include "plugin/provider/mariadb/server/abi/server.h"
 #include "plugin/provider/mariadb/server/abi/symbols.h"
-#include "plugin/provider/mariadb/server/durability/innodb.h"
 #include "plugin/provider/mariadb/server/session/ready.h"
 
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stdatomic.h>
 #include <stddef.h>
+#include <stdio.h>
 #include <string.h>
 
 #include <cmocka.h>
@@ -24,7 +25,7 @@ __attribute__((visibility("default"))) unsigned long read_only;
 static void test_read_only_as_an_enum(void **state)
 {
     (void)state;
-    ls_symbols_load();
+    ls_symbols_load(true);
     assert_false(ls_server_is_read_only());
     for (unsigned long level = 1; level <= 3; level++) {
         read_only = level;
@@ -39,8 +40,8 @@ static void test_silent_without_a_server(void **state)
     struct ls_compat c;
 
     (void)state;
-    ls_symbols_load();
-    ls_compat_check(&c, &(struct ls_innodb){});
+    ls_symbols_load(true);
+    ls_compat_check(&c);
     assert_string_equal(c.missing, "");
     assert_false(c.untested);
 }
@@ -59,7 +60,7 @@ static const struct ls_compat *check_server(unsigned release, const char *versio
     ls_symbols.mandatory_plugins = plugins;
     ls_symbols.version = version;
     ls_series_identify();
-    ls_compat_check(&c, &(struct ls_innodb){});
+    ls_compat_check(&c);
     return &c;
 }
 
@@ -71,7 +72,6 @@ static void test_series(void **state)
     assert_true(c->untested);
     assert_int_equal(c->release, 130301);
     assert_null(ls_series());
-    assert_non_null(strstr(c->missing, "wsrep_thd_UNLOCK)")); /* the last of all still fits */
     assert_false(check_server(110809, "10.6.0")->untested);
     assert_int_equal(ls_series()->number, 1108);
     assert_true(check_server(110702, "11.8.9-MariaDB-0+deb13u1")->untested);
@@ -98,8 +98,12 @@ static void test_rows_are_the_tested_series(void **state)
 
 static void test_builds_from_source(void **state)
 {
+    char plain[] = "12.3.3-MariaDB-"; /* as a constant, it would count as this program's version */
+
     (void)state;
-    assert_false(check_server(120303, "12.3.3-MariaDB")->untested);
+    plain[strlen(plain) - 1] = '\0';
+    assert_false(check_server(120303, plain)->untested);
+    assert_false(ls_series_build_is_known());
     assert_false(check_server(110413, "11.4.13-MariaDB-log")->untested);
     assert_true(check_server(120303, "12.3.3-MariaDB-ubu2404-log")->untested);
     assert_non_null(ls_series());
@@ -117,6 +121,43 @@ static void test_size_of_a_block(void **state)
     assert_int_equal(ls_series_block_size(header + 4), 12);
     (void)check_server(130001, NULL);
     assert_int_equal(ls_series_block_size(header + 4), 12);
+}
+
+/* A program without any symbol has more gaps than the text can hold. */
+static void test_gaps(void **state)
+{
+    struct ls_gaps all = {}, read = {};
+    char list[LS_GAPS_TEXT_SIZE];
+
+    (void)state;
+    ls_symbols_each_missing(ls_gaps_add, &all);
+    ls_gaps_add_lines(&read, all.lines);
+    assert_int_equal(read.sets, LS_PATCHES_ALL);
+    assert_non_null(strstr(ls_gaps_list(&read, LS_FOR_SPEED, list), ", binlog_filter"));
+    read = (struct ls_gaps){};
+    ls_gaps_add_lines(&read,
+                      "0123 7\n[Note] speed: no\nrollback: no\nspeed: hook a\nspeed: hook b");
+    assert_int_equal(read.sets, LS_FOR_SPEED);
+    assert_string_equal(ls_gaps_list(&read, LS_FOR_SPEED, list), "hook a, hook b");
+}
+
+/* The file of test-server names guarantees, also one that an earlier release has written. */
+static void test_admitted_sets(void **state)
+{
+    const char *safety = ls_patch_set_guarantees(LS_FOR_SAFETY);
+    char list[1024];
+
+    (void)state;
+    assert_int_equal(ls_patch_sets_complete_in(safety), LS_FOR_SAFETY);
+    assert_int_equal(ls_patch_sets_complete_in(strchr(safety, ',')), 0);
+    assert_int_equal(ls_patch_sets_complete_in(ls_patch_set_guarantees(LS_FOR_SPEED)), 0);
+    snprintf(list, sizeof(list), "row-search\r\n%s\nsingle-sync transparent\n", safety);
+    assert_int_equal(ls_patch_sets_complete_in(list), LS_FOR_SAFETY);
+    snprintf(list, sizeof(list), "row-search\r\n%s\nsingle-sync build-ahead\n", safety);
+    assert_int_equal(ls_patch_sets_complete_in(list), LS_FOR_SAFETY | LS_FOR_SPEED);
+    assert_int_equal(ls_patch_set_of("transparent-rows: lost"), LS_FOR_TRANSPARENT);
+    assert_int_equal(ls_patch_set_of("transparent-tables"), LS_FOR_SAFETY);
+    assert_int_equal(ls_patch_set_of("speed: lost"), LS_FOR_SPEED);
 }
 
 static void test_steps_of_a_copy(void **state)
@@ -294,6 +335,8 @@ int main(void)
         cmocka_unit_test(test_rows_are_the_tested_series),
         cmocka_unit_test(test_builds_from_source),
         cmocka_unit_test(test_size_of_a_block),
+        cmocka_unit_test(test_gaps),
+        cmocka_unit_test(test_admitted_sets),
         cmocka_unit_test(test_steps_of_a_copy),
         cmocka_unit_test(test_series_without_symbols),
         cmocka_unit_test(test_ready_stays_on_while_a_replica_may_run),

@@ -25,10 +25,10 @@ static bool relies_on(const struct ls_ctl_node *n, const char *check)
 
 static bool is_at_risk_without(const struct ls_ctl_node *n, const char *check)
 {
-    const enum ls_loss loss = ls_patching_loss(check);
+    const unsigned set = ls_patch_set_of(check);
 
-    return loss == LS_LOSS_SAFETY ||
-           (loss == LS_LOSS_SWITCH && ls_ctl_status_is(n, "lockstep_transparent", "ON"));
+    return set == LS_FOR_SAFETY ||
+           (set == LS_FOR_TRANSPARENT && ls_ctl_status_is(n, "lockstep_transparent", "ON"));
 }
 
 static void check_unknown_build(struct ls_doctor *d, const struct ls_ctl_node *n)

@@ -18,15 +18,16 @@ struct ls_lab_check {
 /* In an order that needs few new clusters. One without a name ends the table. */
 extern const struct ls_lab_check ls_lab_checks[];
 
-/* Starts a new cluster for checks with these settings. */
-void ls_lab_start_checks(struct ls_lab *l, const char *settings);
+/* Makes the database d anew, in which the sessions of a check begin. */
+void ls_lab_renew_database(struct ls_lab *l);
 /* Runs the check, on a new cluster if it needs one, and leaves its verdict in l. */
 void ls_lab_run_check(struct ls_lab *l, const struct ls_lab_check *c);
 
 /* Returns node 1's lockstep_server_notes and lockstep_server_missing as one list, for free(). */
 char *ls_lab_missing(struct ls_lab *l);
-/* Returns what the server lacks for one guarantee of that list, for free(). NULL: nothing. */
-char *ls_lab_missing_for(const char *list, const char *name);
+/* Returns what the server lacks by that list for one guarantee's set of patches, for free(). NULL:
+ * nothing. */
+char *ls_lab_missing_for(const char *list, const char *guarantee);
 
 /* Each ls_lab_check_NAME() tests the guarantee of that name on the running cluster, and leaves its
  * verdict in `l`. The first two are in checks_unpatched.c. */

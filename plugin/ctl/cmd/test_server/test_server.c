@@ -31,6 +31,7 @@ struct run {
     char *build;                    /* lockstep_server_build */
     bool plugin_loads, is_released; /* the second: lockstep_server_tested */
     bool admits;                    /* its series is unknown, so its patches must be admitted */
+    bool lacks_safety;              /* so its nodes run without patches */
     bool tries_patches;             /* a check of nodes with patches has run */
     const char *unpatched;          /* the result of the check without them; NULL: none */
     char *record;                   /* the file of the results */
@@ -74,7 +75,8 @@ static void report(struct run *r, const struct ls_lab_check *c)
     static const char *const words[] = {"holds", "fails", "untested"};
     static const enum ls_ctl_style styles[] = {LS_CTL_GOOD, LS_CTL_BAD, LS_CTL_WARN};
     const struct ls_lab *l = &r->lab;
-    LS_AUTO char *missing = ls_lab_missing_for(r->missing != NULL ? r->missing : "", c->name);
+    LS_AUTO char *missing =
+        ls_lab_missing_for(r->missing != NULL && !c->is_unpatched ? r->missing : "", c->name);
     enum ls_lab_verdict verdict = missing != NULL ? LS_LAB_FAILS : l->verdict;
 
     r->counts[verdict]++;
@@ -190,13 +192,17 @@ static bool start_first(struct run *r, const struct ls_lab_check *c)
     struct ls_lab *l = &r->lab;
 
     l->verdict = LS_LAB_HOLDS;
-    ls_lab_start_checks(l, c->needs_scripts && l->place.lacks != NULL ? "" : c->settings);
+    ls_lab_start_cluster(l, c->needs_scripts && l->place.lacks != NULL ? "" : c->settings);
+    if (ls_lab_goes_on(l) && !c->is_unpatched) {
+        r->missing = ls_lab_missing(l);
+        r->lacks_safety = strcmp(ls_lab_status(l, 1, "lockstep_server_mode"), "unpatched") == 0;
+    }
+    if (!r->lacks_safety) { /* such nodes may take no DDL */
+        ls_lab_renew_database(l);
+    }
     if (!ls_lab_goes_on(l)) {
         ls_lab_kill_cluster(l);
         return false;
-    }
-    if (!c->is_unpatched) {
-        r->missing = ls_lab_missing(l);
     }
     if (r->build == NULL && ls_lab_status(l, 1, "lockstep_server_tested")[0] != '\0') {
         r->build = ls_ctl_format("%s", ls_lab_status(l, 1, "lockstep_server_build"));
@@ -229,7 +235,10 @@ static enum ls_ctl_exit run_checks(struct run *r, bool is_unpatched)
         if (starts && r->build == NULL) {
             return ls_ctl_fail(LS_CTL_FAILED, "The nodes do not show Lockstep's status variables");
         }
-        if (starts) {
+        if (starts && r->lacks_safety) {
+            l->verdict = LS_LAB_HOLDS;
+            ls_lab_end(l, LS_LAB_UNTESTED, "the nodes run without patches");
+        } else if (starts) {
             ls_lab_run_check(l, c);
         }
         if (ls_ctl_interrupted()) {
@@ -295,7 +304,8 @@ const struct ls_ctl_command ls_ctl_test_server_command = {
     .summary = "Test whether Lockstep's guarantees hold with a MariaDB server",
     .description =
         "Starts three throwaway nodes, provokes the case of each guarantee, and says whether it "
-        "holds. A missing symbol fails its guarantee too.\n\n"
+        "holds. If the server lacks something for a set of patches, all guarantees of that set "
+        "fail.\n\n"
         "SERVER is `mariadbd`, by default the installed one, or a directory with an unpacked "
         "tarball or packages. It needs `mariadb-install-db` beside it, and for two checks "
         "`mariadb-backup`, the SST scripts and the machine's `socat`.\n\n"
@@ -306,8 +316,8 @@ const struct ls_ctl_command ls_ctl_test_server_command = {
         "with an unknown build, a run as root notes it in `/etc/mysql/lockstep-checked-builds`. "
         "From their next start, this host's nodes then work around a fault in its redo log.\n\n"
         "The check `unpatched` runs the nodes as with `server.patches=no`, the default on other "
-        "series than 10.11 and 11.8. There the command repeats the checks that hold with only "
-        "their patches, and admits those that still hold, in that directory's `BUILD.admitted`.\n\n"
+        "series than 10.11 and 11.8. There the command admits each set of patches whose guarantees "
+        "all hold, in that directory's `BUILD.admitted`.\n\n"
         "It exits with 1 if a guarantee fails or no cluster starts, and otherwise with 3 if one "
         "could not be tested. On another series, `unpatched` suffices for 0.",
     .options = options,

@@ -4,6 +4,7 @@
 
 #include "plugin/provider/mariadb/hooks/slots.h"
 #include "plugin/provider/mariadb/server/abi/server.h"
+#include "plugin/provider/mariadb/server/abi/slot_table.h"
 #include "plugin/provider/mariadb/server/abi/symbols.h"
 #include "plugin/provider/mariadb/server/session/session.h"
 #include "plugin/provider/mariadb/server/sql/local_sql.h"
@@ -16,6 +17,7 @@ static bool (*_Atomic interceptor)(struct ls_parsed_alter *statement);
  * that has a result. */
 static bool execute_alter(void *statement, void *thd)
 {
+    ls_slot_note(LS_SLOT_ALTER_TABLE);
     bool (*fn)(struct ls_parsed_alter *) = atomic_load(&interceptor);
 
     if (fn == NULL) {

@@ -3,7 +3,7 @@
 #include "plugin/provider/mariadb/hooks/autocommit_retry.h"
 
 #include "plugin/provider/mariadb/hooks/failed_statement.h"
-#include "plugin/provider/mariadb/hooks/generated_ids.h"
+#include "plugin/provider/mariadb/hooks/handler.h"
 #include "plugin/provider/mariadb/hooks/parsed.h"
 #include "plugin/provider/mariadb/hooks/read_session.h"
 #include "plugin/provider/mariadb/server/abi/connection_fields.h"
@@ -21,7 +21,7 @@ static bool has_kept_its_settings(void)
 {
     const struct ls_first_attempt *attempt = ls_first_attempt();
 
-    return ls_failed_statement_sees_rollbacks() && ls_generated_ids_see_inserts() &&
+    return ls_failed_statement_sees_rollbacks() && ls_handler_is_hooked() &&
            (attempt != NULL ? attempt->is_self_contained : ls_session_error() != 0);
 }
 

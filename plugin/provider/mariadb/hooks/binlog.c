@@ -5,6 +5,7 @@
 #include "plugin/provider/mariadb/hooks/exempt.h"
 #include "plugin/provider/mariadb/hooks/slots.h"
 #include "plugin/provider/mariadb/server/abi/server.h"
+#include "plugin/provider/mariadb/server/abi/slot_table.h"
 #include "plugin/provider/mariadb/server/abi/symbols.h"
 #include "plugin/provider/mariadb/server/durability/binlog_files.h"
 #include "plugin/server/constants.h"
@@ -198,6 +199,7 @@ bool ls_binlog_shares_domain(uint32_t domain)
 static int log_commit(void *log, void *connection, unsigned long long xid, bool all,
                       bool prepare_ordered, bool commit_ordered)
 {
+    ls_slot_note(LS_SLOT_BINLOG_COMMIT);
     bool ordered = xid == commit.seqno;
     enum ls_binlog_way way = ordered ? commit.way : LS_BINLOG_UNTAGGED;
     bool is_logged = way == LS_BINLOG_OMITTED ||
@@ -247,8 +249,7 @@ bool ls_hook_binlog_commit(void)
     void *slot = ls_slot_find((const void *)s->binlog_table, s->binlog_table_size,
                               (ls_slot_function *)s->log_commit);
 
-    if (!ls_symbols_cover(LS_FOR_BINLOG) || slot == NULL ||
-        *s->binlog_object != s->binlog_table + LS_VTABLE_HEAD) {
+    if (slot == NULL || *s->binlog_object != s->binlog_table + LS_VTABLE_HEAD) {
         return false;
     }
     if (!*s->has_binlog) {

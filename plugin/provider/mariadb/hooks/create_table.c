@@ -6,6 +6,7 @@
 #include "plugin/provider/mariadb/hooks/slots.h"
 #include "plugin/provider/mariadb/server/abi/series.h"
 #include "plugin/provider/mariadb/server/abi/server.h"
+#include "plugin/provider/mariadb/server/abi/slot_table.h"
 #include "plugin/provider/mariadb/server/abi/symbols.h"
 #include "plugin/provider/mariadb/server/durability/async_replica.h"
 #include "plugin/provider/mariadb/server/session/session.h"
@@ -25,6 +26,7 @@ static bool (*_Atomic interceptor)(struct ls_parsed_create *statement);
  * that has a result. */
 static bool execute_create(void *statement, void *thd)
 {
+    ls_slot_note(LS_SLOT_CREATE_TABLE);
     bool (*fn)(struct ls_parsed_create *) = atomic_load(&interceptor);
 
     if (fn == NULL || ls_symbols.begin_statement == NULL) { /* layouts.h may take that out */

@@ -4,6 +4,7 @@
 #include "plugin/provider/mariadb/hooks/refused_release.h"
 #include "plugin/provider/mariadb/hooks/sequence_locks.h"
 #include "plugin/provider/mariadb/server/abi/server.h"
+#include "plugin/provider/mariadb/server/abi/slot_table.h"
 #include "plugin/provider/mariadb/server/abi/symbols.h"
 #include "plugin/provider/mariadb/server/applier/apply_failure.h"
 #include "plugin/provider/mariadb/server/checks/replace_table.h"
@@ -17,6 +18,7 @@ static ls_server_error_handler *usual_handler;
 
 static void handle_error(unsigned code, const char *text, unsigned long flags)
 {
+    ls_slot_note(LS_SLOT_ERROR);
     ls_sequence_locks_end();
     if (!ls_apply_failure_is_of_copy(code, text) && !ls_innodb_purge_handle_error(code)) {
         ls_isolation_reword_error(&code, &text);

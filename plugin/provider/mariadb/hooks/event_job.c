@@ -6,6 +6,7 @@
 
 #include "plugin/provider/mariadb/hooks/slots.h"
 #include "plugin/provider/mariadb/server/abi/server.h"
+#include "plugin/provider/mariadb/server/abi/slot_table.h"
 #include "plugin/provider/mariadb/server/abi/structs.h"
 #include "plugin/provider/mariadb/server/abi/symbols.h"
 #include "plugin/provider/mariadb/server/session/statement_session.h"
@@ -49,6 +50,7 @@ static bool has_layout(const struct ls_server_job *j)
 /* After a fatal error the worker neither executes nor drops the event. */
 static void *back_up_context(struct ls_server_context *context, void *thd)
 {
+    ls_slot_note(LS_SLOT_JOB_CONTEXT);
     context->functions = context_functions;
     if (!atomic_load(&gate)->claim()) {
         ls_symbols.report_error(LS_ER_UNKNOWN_ERROR, "%s", LS_ME_FATAL,
@@ -70,6 +72,7 @@ static void await_context(struct ls_server_context *context)
 /* Replicated DDL on events would wait for the lock on mysql.event, so the table is closed early. */
 static bool load_job(struct ls_server_job *job, void *thd, void *table)
 {
+    ls_slot_note(LS_SLOT_LOAD_JOB);
     const struct ls_job_gate *g = atomic_load(&gate);
     const bool failed = usual(job, thd, table);
 

@@ -5,6 +5,7 @@
 #include "plugin/provider/mariadb/hooks/lock_priority.h"
 #include "plugin/provider/mariadb/server/abi/mirror.h"
 #include "plugin/provider/mariadb/server/abi/server.h"
+#include "plugin/provider/mariadb/server/abi/slot_table.h"
 #include "plugin/provider/mariadb/server/abi/symbols.h"
 #include "plugin/provider/mariadb/server/applier/applier_limits.h"
 #include "plugin/provider/mariadb/server/applier/skipping_mode.h"
@@ -81,6 +82,7 @@ static void ignore_timeout(void *connection)
 
 static void note_timeout(void *connection)
 {
+    ls_slot_note(LS_SLOT_TIMER);
     atomic_store(&timed_out, connection);
 }
 

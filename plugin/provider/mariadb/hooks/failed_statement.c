@@ -8,6 +8,7 @@
 #include "plugin/provider/mariadb/hooks/tc_log.h"
 #include "plugin/provider/mariadb/server/abi/series.h"
 #include "plugin/provider/mariadb/server/abi/server.h"
+#include "plugin/provider/mariadb/server/abi/slot_table.h"
 #include "plugin/provider/mariadb/server/abi/symbols.h"
 #include "plugin/provider/mariadb/server/durability/unsynced_commit.h"
 #include "plugin/provider/mariadb/server/locks/table_locks.h"
@@ -30,6 +31,7 @@ static thread_local void *connection_with_savepoint;
 
 static int set_savepoint(uintptr_t a, uintptr_t b, uintptr_t c)
 {
+    ls_slot_note(LS_SLOT_SAVEPOINT);
     void *connection = ls_server_connection();
 
     if (connection != NULL && ls_symbols.is_local(connection) && ls_symbols.has_rows(connection)) {
@@ -53,6 +55,7 @@ static int abort_after_failure(int error)
 
 static int commit(uintptr_t a, uintptr_t b, uintptr_t c)
 {
+    ls_slot_note(LS_SLOT_COMMIT);
     if (connection_with_savepoint != NULL && connection_with_savepoint == ls_server_connection()) {
         connection_with_savepoint = NULL;
     }
@@ -64,6 +67,7 @@ static int commit(uintptr_t a, uintptr_t b, uintptr_t c)
 
 static int prepare(uintptr_t a, uintptr_t b, uintptr_t c)
 {
+    ls_slot_note(LS_SLOT_PREPARE);
     if (ls_unsynced_commit_omits_prepare(a, b, c) || ls_tc_log_omits_prepare(a, b, c)) {
         return 0;
     }
@@ -74,6 +78,7 @@ static int prepare(uintptr_t a, uintptr_t b, uintptr_t c)
 /* The server prepares the binary log before the storage engines that the statement has opened. */
 static int prepare_events(uintptr_t a, uintptr_t b, uintptr_t c)
 {
+    ls_slot_note(LS_SLOT_BINLOG_PREPARE);
     ls_binlog_before_prepare();
     return binlog_prepare(a, b, c);
 }
@@ -117,6 +122,7 @@ static bool may_undo_earlier_rows(void *connection)
  * is rolled back anyway. */
 static int roll_back(uintptr_t a, uintptr_t b, uintptr_t c)
 {
+    ls_slot_note(LS_SLOT_ROLLBACK);
     void *connection = ls_server_connection();
     bool has_savepoint = connection != NULL && connection_with_savepoint == connection;
     const bool is_of_statement = (uint8_t)(ls_series()->has_participants ? b : c) == 0;
@@ -152,6 +158,7 @@ static bool logs_rollback(void *connection)
  * the next write-set of that stream fails. */
 static int roll_back_events(uintptr_t a, uintptr_t b, uintptr_t c)
 {
+    ls_slot_note(LS_SLOT_BINLOG_ROLLBACK);
     void *connection = ls_server_connection();
     bool all = (uint8_t)(ls_series()->has_participants ? b : c) != 0;
 
@@ -186,23 +193,12 @@ static struct {
     bool verified;
 } places;
 
-/* These suffice for a statement with a savepoint, so that a server which lacks the other symbols of
- * the guarantee is still safe from that. */
-static bool has_symbols(void)
-{
-    const struct ls_symbols *s = &ls_symbols;
-
-    return ls_series_binlog_engine() != NULL && s->find_engine != NULL && s->is_local != NULL &&
-           s->has_rows != NULL && s->abort_self != NULL && s->transaction_id != NULL &&
-           s->test_options != NULL;
-}
-
 /* Verifies the places only once, because the hooks change what is there. */
 static bool find_places(void)
 {
     const struct ls_symbols *s = &ls_symbols;
 
-    if (places.verified || !has_symbols()) {
+    if (places.verified || ls_series_binlog_engine() == NULL) {
         return places.verified;
     }
     places.binlog = (ls_storage_call **)ls_series_binlog_engine();
@@ -225,7 +221,7 @@ static bool wrap(ls_storage_call **slot, ls_storage_call **original, ls_storage_
 
 bool ls_hook_binlog_rollback(void)
 {
-    return ls_symbols_cover(LS_FOR_ROLLBACK) && find_places() &&
+    return find_places() &&
            wrap(&places.binlog[places.at.rollback], &binlog_rollback, roll_back_events);
 }
 
@@ -236,18 +232,14 @@ bool ls_hook_innodb_rollback(void)
 
 bool ls_hook_innodb_commit(void)
 {
-    if (!find_places() || !wrap(&places.innodb[places.at.commit], &innodb_commit, commit)) {
-        return false;
-    }
-    ls_unsynced_commit_find(places.innodb);
-    return true;
+    return find_places() && wrap(&places.innodb[places.at.commit], &innodb_commit, commit);
 }
 
 bool ls_hook_innodb_prepare(void)
 {
-    const size_t slot = places.at.prepare;
+    const size_t slot = ls_series()->slots.prepare;
 
-    if (!ls_unsynced_commit_knows_layout() ||
+    if (!find_places() || !ls_unsynced_commit_find(places.innodb) ||
         !wrap(&places.innodb[slot], &innodb_prepare, prepare)) {
         return false;
     }

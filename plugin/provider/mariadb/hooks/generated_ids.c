@@ -1,18 +1,15 @@
-/* Wraps write_row and update_row of InnoDB's handler. A partitioned table's id comes from the
- * handler of all partitions, before either is called. */
+/* See generated_ids.h. A partitioned table's id comes from the handler of all partitions, before
+ * InnoDB's handler gets the row. */
 #include "plugin/provider/mariadb/hooks/generated_ids.h"
 
 #include "plugin/provider/mariadb/hooks/handler_slots.h"
 #include "plugin/provider/mariadb/hooks/id_steps.h"
-#include "plugin/provider/mariadb/hooks/sequence_values.h"
 #include "plugin/provider/mariadb/server/abi/server.h"
 #include "plugin/provider/mariadb/server/abi/structs.h"
 #include "plugin/provider/mariadb/server/abi/symbols.h"
-#include "plugin/provider/mariadb/server/checks/row_faults.h"
 #include "plugin/provider/mariadb/server/locks/victim.h"
 #include "plugin/provider/mariadb/server/schema/open_table.h"
 #include "plugin/provider/mariadb/server/schema/table_traits.h"
-#include "plugin/provider/mariadb/server/session/first_attempt.h"
 #include "plugin/provider/mariadb/server/transparent/id_step.h"
 #include "plugin/provider/mariadb/server/transparent/transparent.h"
 #include "plugin/server/constants.h"
@@ -31,8 +28,7 @@
 #define KEY_SIZE (1 + sizeof(uint64_t))
 
 static size_t fields_at;
-static int (*usual_write)(void *handler, const uint8_t *row);
-static int (*usual_update)(void *handler, const uint8_t *before, const uint8_t *after);
+static atomic_bool is_hooked;
 
 static ls_mutex history_lock = LS_MUTEX_STATIC; /* no other lock is taken inside it */
 static struct ls_id_history history;
@@ -219,7 +215,7 @@ static int check_local(void *connection, void *top, const uint8_t *row, int erro
 /* The switch is read after the write, since the other row is ordered after the view. */
 static int check(void *handler, const uint8_t *row, int error, bool is_new)
 {
-    if (!ls_transparent_has_been_on()) {
+    if (!ls_transparent_has_been_on() || !atomic_load(&is_hooked)) {
         return error;
     }
     void *connection = ls_server_connection(), *top = ls_open_table_handler(handler);
@@ -236,31 +232,27 @@ static int check(void *handler, const uint8_t *row, int error, bool is_new)
     return error;
 }
 
-static int write_row(void *handler, const uint8_t *row)
+bool ls_generated_ids_are_in_row(const void *handler)
 {
-    ls_first_attempt_note();
-    const int error = usual_write(handler, row);
     const void *top = ls_open_table_handler(handler);
 
-    if (error == 0 && ls_row_faults_refuse_insert(handler, top != NULL && generated_by(top) != 0)) {
-        return LS_HA_ERR_INTERNAL_ERROR;
-    }
+    return top != NULL && generated_by(top) != 0;
+}
+
+int ls_generated_ids_check_insert(void *handler, const uint8_t *row, int error)
+{
     return check(handler, row, error, true);
 }
 
-static int update_row(void *handler, const uint8_t *before, const uint8_t *after)
+int ls_generated_ids_check_update(void *handler, const uint8_t *row, int error)
 {
-    if (ls_sequence_values_refuse_row(handler)) {
-        return LS_HA_ERR_INTERNAL_ERROR;
-    }
-    const int error = usual_update(handler, before, after);
-
-    return failed.handler != NULL ? check(handler, after, error, false) : error;
+    return failed.handler != NULL ? check(handler, row, error, false) : error;
 }
 
 /* The constructor names no index, and gives a row's position the size of a file offset. */
-static bool find_fields(const char *sample)
+bool ls_generated_ids_find(void)
 {
+    const char *sample = ls_handler_sample();
     size_t matches = 0;
 
     for (size_t at = 0; sample != NULL && at < LS_HANDLER_FIELDS_WITHIN; at += sizeof(uint64_t)) {
@@ -278,31 +270,15 @@ static bool find_fields(const char *sample)
     return matches == 1;
 }
 
-static bool is_inherited(ls_slot_function *const *slot)
-{
-    return ls_symbols_is_named(*(void *const *)slot, LS_HANDLER_METHODS);
-}
-
 bool ls_hook_generated_ids(void)
 {
-    ls_slot_function **late = ls_handler_slot(ls_symbols.among_writes);
-
-    const bool is_hooked = ls_symbols_cover(LS_FOR_IDS) && late != NULL &&
-                           is_inherited(late + LS_TO_FIRST_INHERITED) &&
-                           is_inherited(late + LS_TO_SECOND_INHERITED) &&
-                           find_fields(ls_handler_sample()) &&
-                           LS_HANDLER_WRAP(late + LS_TO_WRITE, usual_write, write_row) &&
-                           LS_HANDLER_WRAP(late + LS_TO_UPDATE, usual_update, update_row);
-
-    if (is_hooked) {
-        ls_id_steps_hook();
-    }
-    return is_hooked;
+    atomic_store(&is_hooked, true);
+    return true;
 }
 
 bool ls_generated_ids_see_inserts(void)
 {
-    return usual_write != NULL;
+    return atomic_load(&is_hooked);
 }
 
 bool ls_generated_ids_note_key(const struct ls_piece parts[3], struct ls_id_tables *tables)

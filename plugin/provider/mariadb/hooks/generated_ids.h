@@ -11,10 +11,18 @@
 
 #include <stdint.h>
 
-/* Installs the hook on InnoDB's inserts and updates, for hooks.c. Returns false if it cannot. */
+/* Begins to check inserts and updates, for hooks.c. */
 bool ls_hook_generated_ids(void);
-/* Whether that hook is in place, so that each insert calls ls_first_attempt_note(). */
+/* Whether they are checked. */
 bool ls_generated_ids_see_inserts(void);
+
+/* For handler.c. Finds the place of the id in a handler, and returns false if it cannot. */
+bool ls_generated_ids_find(void);
+/* Whether the server has generated an id for the row that this handler is writing. */
+bool ls_generated_ids_are_in_row(const void *handler);
+/* Each takes the result of InnoDB's handler for this row, and returns the one for the server. */
+int ls_generated_ids_check_insert(void *handler, const uint8_t *row, int error);
+int ls_generated_ids_check_update(void *handler, const uint8_t *row, int error);
 
 /* Returns whether these three parts are the key of an id, and then adds its table to the set. */
 bool ls_generated_ids_note_key(const struct ls_piece parts[3], struct ls_id_tables *tables);

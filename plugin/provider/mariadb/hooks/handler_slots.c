@@ -6,6 +6,8 @@
 
 #include <string.h>
 
+struct ls_usual_handler ls_usual;
+
 /* A MEM_ROOT of the public my_alloc.h, with one free block. ARCHIVE's handler has buffers in it. */
 struct memory {
     void *root[32];
@@ -17,7 +19,7 @@ struct memory {
 
 static const void *make_handler(struct memory *m, void *engine)
 {
-    memset((void *)m->root, 0, sizeof(m->root));
+    memset((void *)m, 0, sizeof(*m));
     m->root[0] = &m->block;
     m->block.head =
         (struct ls_server_block){.left = sizeof(m->block.bytes), .size = sizeof(m->block)};
@@ -48,6 +50,17 @@ static int find_destructor(struct memory *m)
     return -1;
 }
 
+/* For an engine without handlers, the server makes one of its default engine. */
+static bool is_of_engine(const void *const *handler, const void *engine)
+{
+    for (size_t i = 0; i < LS_HANDLER_FIELDS_WITHIN / sizeof(*handler); i++) {
+        if (handler[i] == engine) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* Some constructors allocate, such as that of CSV, and the server reports what is left at its
  * exit. */
 ls_slot_function **ls_handler_table_of(void *engine)
@@ -55,12 +68,17 @@ ls_slot_function **ls_handler_table_of(void *engine)
     static struct memory memory;
     const int destructor = find_destructor(&memory);
     const void *handler = make_handler(&memory, engine);
-    ls_slot_function **table = handler != NULL ? *(ls_slot_function * *const *)handler : NULL;
 
-    if (table != NULL && destructor >= 0) {
+    if (handler == NULL) {
+        return NULL;
+    }
+    ls_slot_function **table = *(ls_slot_function * *const *)handler;
+    const bool is_own = is_of_engine((const void *const *)handler, engine);
+
+    if (destructor >= 0) {
         ((void (*)(const void *))table[destructor])(handler);
     }
-    return table;
+    return is_own ? table : NULL;
 }
 
 ls_slot_function **ls_handler_slot(ls_slot_function *inherited)

@@ -9,14 +9,15 @@ enum ls_hook_stage {
     LS_HOOKS_ENGINES_UP, /* on an applier, before the first write-set */
 };
 
-/* Installs the hooks that are due by this stage. It may be repeated. A hook whose place cannot be
- * verified is left out. */
+/* Installs the hooks of the node's sets that are due by this stage. It may be repeated. A hook
+ * whose place cannot be verified is left out, and ls_admission_confirm() then keeps the node from
+ * serving. */
 void ls_hooks_install(enum ls_hook_stage stage);
 
-/* Whether the hook with this name is installed. */
-bool ls_hooks_have(const char *name);
+/* Whether the node has this set, and has installed its hooks. */
+bool ls_hooks_have(enum ls_patch_set set);
 
-/* Calls fn for each hook that was left out, with the guarantees (symbols.h) that need it. */
+/* Calls fn for each hook that was left out, with its set. */
 void ls_hooks_each_missing(ls_missing_fn *fn, void *ctx);
 
 #endif

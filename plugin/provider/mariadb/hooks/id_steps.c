@@ -2,7 +2,6 @@
 #include "plugin/provider/mariadb/hooks/id_steps.h"
 
 #include "plugin/provider/mariadb/hooks/handler_slots.h"
-#include "plugin/provider/mariadb/server/abi/series.h"
 #include "plugin/provider/mariadb/server/abi/server.h"
 #include "plugin/provider/mariadb/server/abi/symbols.h"
 #include "plugin/provider/mariadb/server/schema/open_table.h"
@@ -20,11 +19,6 @@
 #define NOTE_AGAIN_US 100000 /* an applier notes the rows of one table no more often */
 #define OFFSET_BITS_MAX 16
 
-/* handler::get_auto_increment() */
-typedef void reserve_fn(void *handler, uint64_t offset, uint64_t step, uint64_t wanted,
-                        uint64_t *first, uint64_t *reserved);
-
-static reserve_fn *usual_reserve, *usual_reserve_in_partitions;
 static ls_mutex lock = LS_MUTEX_STATIC; /* no other lock is taken inside it */
 static struct ls_id_sharing sharing;
 static _Atomic uint32_t own_steps; /* the step, and below OFFSET_BITS_MAX the offset */
@@ -53,7 +47,9 @@ static bool has_one_row(void *connection, uint64_t wanted)
 /* Replaces the session's offset and step by this node's, and returns whether it has. */
 static bool take_steps(const void *handler, uint64_t wanted, uint64_t *offset, uint64_t *step)
 {
-    void *connection = ls_transparent_is_on() ? ls_server_connection() : NULL;
+    void *connection = ls_transparent_is_on() && ls_patches_have(LS_FOR_TRANSPARENT)
+                           ? ls_server_connection()
+                           : NULL;
     const uint32_t own = atomic_load(&own_steps);
     struct ls_piece name[2];
     uint64_t table;
@@ -83,45 +79,28 @@ static bool take_steps(const void *handler, uint64_t wanted, uint64_t *offset, u
 /* InnoDB's handler remembers the last step, and later moves the counter by it after rows that bring
  * their own id. The second call makes that 1 again. It reserves nothing new, because InnoDB takes
  * the given id while the statement has not written the row of its first call. */
-static void reserve(void *handler, uint64_t offset, uint64_t step, uint64_t wanted, uint64_t *first,
-                    uint64_t *reserved)
+void ls_id_steps_reserve(void *handler, uint64_t offset, uint64_t step, uint64_t wanted,
+                         uint64_t *first, uint64_t *reserved)
 {
     const bool has_steps = take_steps(handler, wanted, &offset, &step);
 
-    usual_reserve(handler, offset, step, wanted, first, reserved);
+    ls_usual.reserve(handler, offset, step, wanted, first, reserved);
     if (has_steps && *first != UINT64_MAX && *reserved == 1) {
         uint64_t again = *first, count = 0;
 
-        usual_reserve(handler, 1, 1, 1, &again, &count);
+        ls_usual.reserve(handler, 1, 1, 1, &again, &count);
     }
 }
 
 /* This handler reserves a whole step, and leaves it to the caller to find the id in it. */
-static void reserve_in_partitions(void *handler, uint64_t offset, uint64_t step, uint64_t wanted,
-                                  uint64_t *first, uint64_t *reserved)
+void ls_id_steps_reserve_in_partitions(void *handler, uint64_t offset, uint64_t step,
+                                       uint64_t wanted, uint64_t *first, uint64_t *reserved)
 {
     const bool has_steps = take_steps(handler, wanted, &offset, &step);
 
-    usual_reserve_in_partitions(handler, offset, step, wanted, first, reserved);
+    ls_usual.reserve_in_partitions(handler, offset, step, wanted, first, reserved);
     if (has_steps) {
         *first = ls_id_in_steps(*first, offset, step);
-    }
-}
-
-/* No exported function stands beside this slot, so only the series says where it is. */
-void ls_id_steps_hook(void)
-{
-    ls_slot_function **scans = ls_series() != NULL ? ls_handler_slot(ls_symbols.after_scans) : NULL;
-
-    if (scans == NULL || ls_symbols.command_kind == NULL || ls_symbols.command == NULL) {
-        return;
-    }
-    ls_slot_function **partitions =
-        ls_handler_partition_slot(scans + LS_TO_RESERVE_IDS, ls_symbols.after_scans);
-
-    (void)LS_HANDLER_WRAP(scans + LS_TO_RESERVE_IDS, usual_reserve, reserve);
-    if (partitions != NULL) {
-        (void)LS_HANDLER_WRAP(partitions, usual_reserve_in_partitions, reserve_in_partitions);
     }
 }
 

@@ -7,9 +7,12 @@
 #include "wsrep/base/hash.h"
 #include "wsrep/writeset/writeset.h"
 
-/* Wraps get_auto_increment of InnoDB's handler, and of a partitioned table's. Where the server's
- * series is unknown it does nothing, and all ids stay consecutive. */
-void ls_id_steps_hook(void);
+/* For handler.c. They call get_auto_increment() of InnoDB's handler, and of a partitioned table's.
+ */
+void ls_id_steps_reserve(void *handler, uint64_t offset, uint64_t step, uint64_t wanted,
+                         uint64_t *first, uint64_t *reserved);
+void ls_id_steps_reserve_in_partitions(void *handler, uint64_t offset, uint64_t step,
+                                       uint64_t wanted, uint64_t *first, uint64_t *reserved);
 
 /* Sets this node's place, from 1, among the `count` nodes that take writes. */
 void ls_id_steps_set_place(unsigned place, unsigned count);

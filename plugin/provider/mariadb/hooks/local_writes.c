@@ -9,6 +9,7 @@
 
 #include "plugin/provider/mariadb/hooks/handler_slots.h"
 #include "plugin/provider/mariadb/server/abi/server.h"
+#include "plugin/provider/mariadb/server/abi/slot_table.h"
 #include "plugin/provider/mariadb/server/abi/symbols.h"
 #include "plugin/provider/mariadb/server/checks/unreplicated.h"
 #include "plugin/provider/mariadb/server/schema/open_table.h"
@@ -40,6 +41,8 @@ static struct usual classes[CLASSES_MAX];
 static _Atomic size_t class_count;
 static ls_mutex lock = LS_MUTEX_STATIC; /* for wrapping */
 static bool (*_Atomic cluster_refuses)(void);
+
+static size_t writes_at; /* the slot from which LS_TO_WRITE and its like count, in each table */
 
 static bool wrap_engines(void);
 
@@ -97,6 +100,7 @@ static int fail(const struct ls_piece name[2])
 /* INSTALL PLUGIN writes its row when the plugin has started, on each node that executes it. */
 static int write_row(void *handler, const void *row)
 {
+    ls_slot_note(LS_SLOT_OTHER_WRITE);
     struct ls_piece name[2] = {{"", 0}, {"", 0}};
 
     if (is_refused(handler, name)) {
@@ -122,6 +126,7 @@ static int check_change(const void *handler)
 
 static int update_row(void *handler, const void *before, const void *after)
 {
+    ls_slot_note(LS_SLOT_OTHER_UPDATE);
     const int error = check_change(handler);
 
     return error != 0 ? error : usual_of(handler)->update(handler, before, after);
@@ -129,6 +134,7 @@ static int update_row(void *handler, const void *before, const void *after)
 
 static int delete_row(void *handler, const void *row)
 {
+    ls_slot_note(LS_SLOT_OTHER_DELETE);
     const int error = check_change(handler);
 
     return error != 0 ? error : usual_of(handler)->remove(handler, row);
@@ -137,6 +143,7 @@ static int delete_row(void *handler, const void *row)
 /* After this result the server deletes row by row, so an empty table gives no error. */
 static int delete_all_rows(void *handler)
 {
+    ls_slot_note(LS_SLOT_OTHER_DELETE_ALL);
     struct ls_piece name[2];
 
     return is_refused(handler, name) ? LS_HA_ERR_WRONG_COMMAND
@@ -147,6 +154,7 @@ static int delete_all_rows(void *handler)
  * that thread has locked the table, and gets its error. */
 static int lock_table(void *handler, void *thd, int type)
 {
+    ls_slot_note(LS_SLOT_OTHER_LOCK);
     struct ls_piece name[2];
 
     if (ls_open_table_name(handler, name) == LS_OPEN_TABLE_PERMANENT && type == LS_F_WRLCK &&
@@ -157,21 +165,14 @@ static int lock_table(void *handler, void *thd, int type)
     return usual_of(handler)->lock(handler, thd, type);
 }
 
-/* Returns the slot from which LS_TO_WRITE and its like count, or NULL. */
-static ls_slot_function **find_writes(ls_slot_function **table)
-{
-    return (ls_slot_function **)ls_slot_find(
-        (const void *)table, LS_HANDLER_SLOTS_WITHIN * sizeof(void *), ls_symbols.among_writes);
-}
-
 static bool wrap_class(ls_slot_function **table)
 {
-    ls_slot_function **at = find_writes(table);
+    ls_slot_function **at = table + writes_at;
     const size_t count = atomic_load(&class_count);
     struct usual *u = classes;
 
-    if (at == NULL || at[LS_TO_WRITE] == (ls_slot_function *)write_row) {
-        return at != NULL;
+    if (at[LS_TO_WRITE] == (ls_slot_function *)write_row) {
+        return true;
     }
     while (u < classes + count && u->table != table) {
         u++;
@@ -197,7 +198,7 @@ static bool wrap_engine(const struct ls_server_plugin *plugin)
     if (strcmp(plugin->name.str, "MRG_MyISAM") == 0) {
         atomic_store(&merge_table, table);
     }
-    if (!wrap_class(table)) {
+    if (table != NULL && !wrap_class(table)) {
         ls_warn("Writes to tables of storage engine %s cannot be refused, and stay on this node. "
                 "Convert such tables to InnoDB",
                 plugin->name.str);
@@ -224,24 +225,28 @@ static bool wrap_engines(void)
     return ok;
 }
 
-/* The server exports Aria's functions. */
-static bool are_slots_as_expected(void)
+/* The server exports Aria's functions. All handlers derive from one class. */
+static bool find_slots(void)
 {
     static const int distances[] = {LS_TO_WRITE, LS_TO_UPDATE, LS_TO_DELETE, LS_TO_LOCK,
                                     LS_TO_DELETE_ALL};
     void *aria = ls_symbols.find_engine(NULL, LS_DB_TYPE_ARIA);
-    ls_slot_function **at = aria != NULL ? find_writes(ls_handler_table_of(aria)) : NULL;
+    ls_slot_function **table = ls_handler_table_of(aria);
+    ls_slot_function **at = (ls_slot_function **)ls_slot_find(
+        (const void *)table, LS_HANDLER_SLOTS_WITHIN * sizeof(void *), ls_symbols.among_writes);
     bool ok = at != NULL;
 
     for (size_t i = 0; ok && i < sizeof(distances) / sizeof(distances[0]); i++) {
         ok = ls_symbols_is_named(*(void *const *)(at + distances[i]), LS_ARIA_METHODS);
     }
+    writes_at = ok ? (size_t)(at - table) : 0;
     return ok;
 }
 
 /* The server has stored the value. It is an enum in a long. */
 static bool update_method(void *variable, void *thd, int scope)
 {
+    ls_slot_note(LS_SLOT_OSU_METHOD);
     if (scope == LS_SHOW_OPT_GLOBAL) {
         return false;
     }
@@ -273,16 +278,7 @@ static bool guard_method(void)
 
 bool ls_hook_local_writes(void)
 {
-    const struct ls_symbols *s = &ls_symbols;
-
-    if (s->engines == NULL || s->find_engine == NULL || s->new_handler == NULL ||
-        s->replicates == NULL || s->is_local == NULL || s->thread_id == NULL ||
-        s->command == NULL || s->report_error == NULL || s->find_variable == NULL ||
-        s->session_slot == NULL || s->lacks_privilege == NULL || !are_slots_as_expected()) {
-        return false;
-    }
-    const bool has_engines = wrap_engines();
-    return guard_method() && has_engines;
+    return find_slots() && wrap_engines() && guard_method();
 }
 
 void ls_local_writes_follow(bool (*refuses)(void))

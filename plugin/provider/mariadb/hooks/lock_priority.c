@@ -3,6 +3,7 @@
 #include "plugin/provider/mariadb/hooks/lock_priority.h"
 
 #include "plugin/provider/mariadb/hooks/slots.h"
+#include "plugin/provider/mariadb/server/abi/slot_table.h"
 #include "plugin/provider/mariadb/server/abi/symbols.h"
 #include "plugin/provider/mariadb/server/locks/table_locks.h"
 #include "plugin/server/constants.h"
@@ -17,6 +18,7 @@ static void *_Atomic favoured; /* a connection's lock context */
 
 static unsigned weigh(void *const *ticket)
 {
+    ls_slot_note(LS_SLOT_LOCK_WEIGHT);
     const void *context = atomic_load(&favoured);
 
     for (size_t i = 0; context != NULL && i < LS_TICKET_OWNER_WITHIN; i++) {

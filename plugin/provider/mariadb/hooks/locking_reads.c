@@ -1,4 +1,4 @@
-/* Wraps the functions of InnoDB's handler that return or change a row.
+/* See locking_reads.h.
  *
  * InnoDB locks the rows that it reads exclusively if the statement has locked their table for
  * writing. An UPDATE or DELETE does that too, so a statement that writes rows counts as a locking
@@ -25,6 +25,7 @@
 #include "plugin/server/constants.h"
 #include "plugin/sql/lexer.h"
 
+#include <stdatomic.h>
 #include <string.h>
 
 #define TABLES_MAX 64   /* a join has at most 61 */
@@ -32,23 +33,7 @@
 #define POSITION_MAX 4096
 #define NO_TRANSACTION UINT64_MAX
 
-typedef int next_fn(void *handler, uint8_t *row);
-
-static struct {
-    int (*find)(void *handler, uint8_t *row, const void *key, unsigned long parts, int how);
-    int (*find_last)(void *handler, uint8_t *row, const void *key, unsigned long parts);
-    int (*next_same)(void *handler, uint8_t *row, const void *key, unsigned size);
-    int (*at_position)(void *handler, uint8_t *row, void *position);
-    next_fn *next, *previous, *first, *last, *next_of_text, *next_of_scan;
-    int (*update)(void *handler, const uint8_t *before, const uint8_t *after);
-    int (*remove)(void *handler, const uint8_t *row);
-    void (*position)(void *handler, const uint8_t *row);
-    void (*unlock_row)(void *handler);
-    int (*lock)(void *handler, void *connection, int type);
-    int (*begin_statement)(void *handler, void *connection, int type);
-} usual;
-
-static size_t position_word; /* of handler::ref, which dup_ref follows */
+static _Atomic size_t position_word; /* of handler::ref, which dup_ref follows; 0: no hook */
 
 /* A table that this thread's statement has locked for writing. */
 struct table {
@@ -77,7 +62,7 @@ static thread_local struct {
 
 static uint64_t present_transaction(void)
 {
-    void *connection = ls_transparent_is_on() ? ls_server_connection() : NULL;
+    void *connection = ls_transparent_is_on() && position_word != 0 ? ls_server_connection() : NULL;
 
     return connection != NULL && ls_symbols.replicates(connection) &&
                    ls_symbols.is_local(connection)
@@ -191,7 +176,7 @@ static void add_table(const void *handler, uint64_t trx_id, unsigned locks)
     }
 }
 
-static int lock(void *handler, void *connection, int type)
+void ls_locking_reads_note_lock(const void *handler, int type)
 {
     if (type == LS_F_UNLCK) {
         struct table *t = find_table(handler);
@@ -213,12 +198,9 @@ static int lock(void *handler, void *connection, int type)
             add_table(handler, trx_id, 1);
         }
     }
-    return usual.lock(handler, connection, type);
 }
 
-/* A statement of a trigger or function, or under LOCK TABLES, uses a table that is locked already.
- */
-static int begin_statement(void *handler, void *connection, int type)
+void ls_locking_reads_note_statement(const void *handler, int type)
 {
     const uint64_t trx_id = present_transaction();
     const bool writes = type >= LS_TL_WRITE_ALLOW_WRITE;
@@ -231,7 +213,6 @@ static int begin_statement(void *handler, void *connection, int type)
     } else if (writes && trx_id != NO_TRANSACTION) {
         add_table(handler, trx_id, 0);
     }
-    return usual.begin_statement(handler, connection, type);
 }
 
 /* ---- rows ---- */
@@ -249,14 +230,13 @@ static bool hash_row(void *handler, const uint8_t *row, struct ls_row_lock *out)
     }
     memset(position, 0, size);
     buffers[0] = position;
-    usual.position(handler, row);
+    ls_usual.position(handler, row);
     buffers[0] = theirs;
     out->row_hash = ls_hash64_seeded(position, size, out->table_hash);
     return true;
 }
 
-/* Returns the table's entry if this read locks its row. */
-static struct table *begin_read(void *handler)
+bool ls_locking_reads_begin(const void *handler)
 {
     struct table *t = own.count > 0 && !own.is_reading ? find_table(handler) : NULL;
 
@@ -264,20 +244,17 @@ static struct table *begin_read(void *handler)
         t->reads = reads_for_update() && describe(t) ? LOCKING : PLAIN;
     }
     if (t == NULL || t->reads != LOCKING) {
-        return NULL;
+        return false;
     }
     flush(t, handler);
     own.is_reading = true;
-    return t;
+    return true;
 }
 
 /* The entry is looked up again, because a condition that InnoDB evaluates may have locked tables.
  */
-static int end_read(const struct table *begun, void *handler, const uint8_t *row, int error)
+int ls_locking_reads_end(void *handler, const uint8_t *row, int error)
 {
-    if (begun == NULL) {
-        return error;
-    }
     struct table *t = find_table(handler);
 
     own.is_reading = false;
@@ -294,22 +271,21 @@ static int end_read(const struct table *begun, void *handler, const uint8_t *row
     return error;
 }
 
-static void unlock_row(void *handler)
+void ls_locking_reads_reject(const void *handler)
 {
     for (unsigned i = own.pending_count; i-- > 0;) {
         if (own.pending[i].handler == handler) {
             own.pending[i] = own.pending[--own.pending_count];
         }
     }
-    usual.unlock_row(handler);
 }
 
-static int note_write(void *handler, const uint8_t *row, int error)
+void ls_locking_reads_note_write(void *handler, const uint8_t *row)
 {
-    const uint64_t trx_id = error == 0 ? present_transaction() : NO_TRANSACTION;
+    const uint64_t trx_id = present_transaction();
 
     if (trx_id == NO_TRANSACTION) {
-        return error;
+        return;
     }
     struct table unlisted = {.top = ls_open_table_handler(handler)}, *t = find_table(handler);
 
@@ -322,82 +298,6 @@ static int note_write(void *handler, const uint8_t *row, int error)
         written.has_row_hash = written.has_row_hash && hash_row(handler, row, &written);
         ls_row_claims_add(trx_id, &written);
     }
-    return error;
-}
-
-static int update(void *handler, const uint8_t *before, const uint8_t *after)
-{
-    return note_write(handler, before, usual.update(handler, before, after));
-}
-
-static int remove_row(void *handler, const uint8_t *row)
-{
-    return note_write(handler, row, usual.remove(handler, row));
-}
-
-static int find(void *handler, uint8_t *row, const void *key, unsigned long parts, int how)
-{
-    const struct table *t = begin_read(handler);
-
-    return end_read(t, handler, row, usual.find(handler, row, key, parts, how));
-}
-
-static int find_last(void *handler, uint8_t *row, const void *key, unsigned long parts)
-{
-    const struct table *t = begin_read(handler);
-
-    return end_read(t, handler, row, usual.find_last(handler, row, key, parts));
-}
-
-static int next_same(void *handler, uint8_t *row, const void *key, unsigned size)
-{
-    const struct table *t = begin_read(handler);
-
-    return end_read(t, handler, row, usual.next_same(handler, row, key, size));
-}
-
-static int at_position(void *handler, uint8_t *row, void *position)
-{
-    const struct table *t = begin_read(handler);
-
-    return end_read(t, handler, row, usual.at_position(handler, row, position));
-}
-
-static int step(next_fn *usual_step, void *handler, uint8_t *row)
-{
-    const struct table *t = begin_read(handler);
-
-    return end_read(t, handler, row, usual_step(handler, row));
-}
-
-static int next(void *handler, uint8_t *row)
-{
-    return step(usual.next, handler, row);
-}
-
-static int previous(void *handler, uint8_t *row)
-{
-    return step(usual.previous, handler, row);
-}
-
-static int first(void *handler, uint8_t *row)
-{
-    return step(usual.first, handler, row);
-}
-
-static int last(void *handler, uint8_t *row)
-{
-    return step(usual.last, handler, row);
-}
-
-static int next_of_text(void *handler, uint8_t *row)
-{
-    return step(usual.next_of_text, handler, row);
-}
-
-static int next_of_scan(void *handler, uint8_t *row)
-{
-    return step(usual.next_of_scan, handler, row);
 }
 
 void ls_locking_reads_flush(void)
@@ -407,58 +307,20 @@ void ls_locking_reads_flush(void)
     }
 }
 
-/* ---- installation ---- */
-
 /* The buffers follow the handler's storage engine, at a distance that the series gives. */
-static bool find_position_word(void)
+bool ls_hook_locking_reads(void)
 {
     const void *const *sample = (const void *const *)ls_handler_sample();
     const void *engine = ls_symbols.find_engine(NULL, LS_DB_TYPE_INNODB);
 
-    for (size_t i = 0; i < LS_HANDLER_FIELDS_WITHIN / sizeof(*sample); i++) {
+    for (size_t i = 0; sample != NULL && i < LS_HANDLER_FIELDS_WITHIN / sizeof(*sample); i++) {
         if (sample[i] == engine) {
-            position_word = i + ls_series()->engine_to_position;
-            return sample[position_word] == NULL && sample[position_word + 1] == NULL;
+            const size_t word = i + ls_series()->engine_to_position;
+            const bool fits = sample[word] == NULL && sample[word + 1] == NULL;
+
+            position_word = fits && ls_statement_session_init() ? word : 0;
+            break;
         }
     }
-    return false;
-}
-
-static bool wrap_reads(ls_slot_function **scans)
-{
-    ls_slot_function **range = scans + ls_series()->scans_to_range;
-
-    return LS_HANDLER_WRAP(range + LS_RANGE_TO_INDEX_FIND, usual.find, find) &&
-           LS_HANDLER_WRAP(range + LS_RANGE_TO_INDEX_NEXT, usual.next, next) &&
-           LS_HANDLER_WRAP(range + LS_RANGE_TO_PREVIOUS, usual.previous, previous) &&
-           LS_HANDLER_WRAP(range + LS_RANGE_TO_INDEX_FIRST, usual.first, first) &&
-           LS_HANDLER_WRAP(range + LS_RANGE_TO_INDEX_LAST, usual.last, last) &&
-           LS_HANDLER_WRAP(range + LS_RANGE_TO_NEXT_SAME, usual.next_same, next_same) &&
-           LS_HANDLER_WRAP(range + LS_RANGE_TO_INDEX_FIND_LAST, usual.find_last, find_last) &&
-           LS_HANDLER_WRAP(scans + LS_TO_TEXT_READ, usual.next_of_text, next_of_text) &&
-           LS_HANDLER_WRAP(scans + LS_TO_NEXT, usual.next_of_scan, next_of_scan) &&
-           LS_HANDLER_WRAP(scans + LS_TO_AT_POSITION, usual.at_position, at_position) &&
-           LS_HANDLER_WRAP(scans + LS_TO_UNLOCK_ROW, usual.unlock_row, unlock_row);
-}
-
-/* No exported function stands beside some of the slots, so only the series says where they are. */
-bool ls_hook_locking_reads(void)
-{
-    if (!ls_symbols_cover(LS_FOR_ROW_LOCKS | LS_FOR_IDS) || ls_series() == NULL ||
-        !ls_statement_session_init()) {
-        return false;
-    }
-    ls_slot_function **scans = ls_handler_slot(ls_symbols.after_scans);
-    ls_slot_function **writes = ls_handler_slot(ls_symbols.among_writes);
-
-    if (scans == NULL || writes == NULL || scans[ls_series()->scans_to_range] != ls_symbols.read_range ||
-        !find_position_word()) {
-        return false;
-    }
-    usual.position = (typeof(usual.position))scans[LS_TO_POSITION];
-    /* The slots that list a table come last. */
-    return wrap_reads(scans) && LS_HANDLER_WRAP(writes + LS_TO_UPDATE, usual.update, update) &&
-           LS_HANDLER_WRAP(writes + LS_TO_DELETE, usual.remove, remove_row) &&
-           LS_HANDLER_WRAP(writes + LS_TO_LOCK, usual.lock, lock) &&
-           LS_HANDLER_WRAP(scans + LS_TO_STATEMENT, usual.begin_statement, begin_statement);
+    return position_word != 0;
 }

@@ -8,6 +8,7 @@
 #include "plugin/provider/mariadb/hooks/read_lock.h"
 #include "plugin/provider/mariadb/hooks/slots.h"
 #include "plugin/provider/mariadb/server/abi/server.h"
+#include "plugin/provider/mariadb/server/abi/slot_table.h"
 #include "plugin/provider/mariadb/server/abi/structs.h"
 #include "plugin/provider/mariadb/server/abi/symbols.h"
 #include "plugin/provider/mariadb/server/locks/lock_holders.h"
@@ -303,6 +304,7 @@ static long long get_on_node(void *item, struct ls_server_string *text)
 
 static long long get_lock(void *item)
 {
+    ls_slot_note(LS_SLOT_GET_LOCK);
     if (!is_for_provider()) {
         return layout.usual[GET_LOCK](item);
     }
@@ -328,6 +330,7 @@ static long long release_once(struct ls_server_string *name, bool *is_null)
 
 static long long release_lock(void *item)
 {
+    ls_slot_note(LS_SLOT_RELEASE_LOCK);
     char name[LS_LOCK_NAME_SIZE];
     unsigned long id = 0;
 
@@ -362,11 +365,13 @@ static long long inspect(enum function f, void *item)
 
 static long long is_free_lock(void *item)
 {
+    ls_slot_note(LS_SLOT_IS_FREE_LOCK);
     return inspect(IS_FREE_LOCK, item);
 }
 
 static long long is_used_lock(void *item)
 {
+    ls_slot_note(LS_SLOT_IS_USED_LOCK);
     return inspect(IS_USED_LOCK, item);
 }
 
@@ -498,7 +503,7 @@ static bool sample_is_free(void)
 }
 
 /* Whether the server reads a name as this file writes it, and has the lock where this file looks.
- */
+ * It calls a lock free whose holder has the id 0, as the connection of the self-check does. */
 static bool sees_sample(void)
 {
     struct ls_server_request r;
@@ -508,7 +513,7 @@ static bool sees_sample(void)
     }
     (void)ls_symbols.try_lock(own_locks(), describe(&r, SAMPLE));
     void *ticket = own_ticket(SAMPLE);
-    const bool is_seen = ticket != NULL && !sample_is_free();
+    const bool is_seen = ticket != NULL && (ls_server_connection_id() == 0 || !sample_is_free());
     if (ticket != NULL) {
         ls_symbols.release_lock(own_locks(), ticket);
     }

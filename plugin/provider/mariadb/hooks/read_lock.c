@@ -3,6 +3,7 @@
 #include "plugin/provider/mariadb/hooks/read_lock.h"
 
 #include "plugin/provider/mariadb/hooks/slots.h"
+#include "plugin/provider/mariadb/server/abi/slot_table.h"
 #include "plugin/provider/mariadb/server/abi/symbols.h"
 #include "plugin/provider/mariadb/server/checks/unreplicated.h"
 #include "plugin/provider/mariadb/server/locks/backup_lock.h"
@@ -28,6 +29,7 @@ static size_t watcher_count;
 
 static void delete_ticket(void *ticket)
 {
+    ls_slot_note(LS_SLOT_LOCK_END);
     void (*ends)(const void *) = atomic_load(&ticket_watcher);
 
     if (ends != NULL) {

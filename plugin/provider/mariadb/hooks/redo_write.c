@@ -2,6 +2,7 @@
 #include "plugin/provider/mariadb/hooks/redo_write.h"
 
 #include "plugin/provider/mariadb/hooks/slots.h"
+#include "plugin/provider/mariadb/server/abi/slot_table.h"
 #include "plugin/provider/mariadb/server/durability/innodb.h"
 #include "plugin/server/constants.h"
 
@@ -9,12 +10,13 @@
 
 #include <string.h>
 
-static bool is_permitted;
+static bool is_permitted, is_hooked;
 
 /* File and block size are checked at each write, because InnoDB reopens and replaces the log. The
  * blocks may then grow, and a table may get its descriptor or its inode. */
 static ptrdiff_t write_and_clear(int fd, void *buffer, size_t size, int64_t offset)
 {
+    ls_slot_note(LS_SLOT_REDO_WRITE);
     const ptrdiff_t written = ls_imported_pwrite(fd, buffer, size, offset);
     const size_t block = ls_innodb_redo_block();
 
@@ -40,5 +42,11 @@ bool ls_hook_redo_write(void)
         return false;
     }
     ls_protection_forbid_writes(slot);
+    is_hooked = true;
     return true;
+}
+
+bool ls_redo_write_is_hooked(void)
+{
+    return is_hooked;
 }

@@ -19,5 +19,7 @@ void ls_redo_write_permit(void);
 
 /* For hooks.c. */
 bool ls_hook_redo_write(void);
+/* Whether that has succeeded. */
+bool ls_redo_write_is_hooked(void);
 
 #endif

@@ -1,4 +1,4 @@
-/* Wraps four slots of the virtual table of InnoDB's handler. The server compares each row that it
+/* See row_search.h. The server compares each row that it
  * gets with the one that it seeks, so the order of the rows does not matter, and neither does a
  * repetition. Equal rows are interchangeable.
  *
@@ -15,33 +15,20 @@
 #include "plugin/provider/mariadb/hooks/row_search.h"
 
 #include "plugin/provider/mariadb/hooks/handler_slots.h"
-#include "plugin/provider/mariadb/hooks/read_session.h"
-#include "plugin/provider/mariadb/hooks/sequence_locks.h"
-#include "plugin/provider/mariadb/hooks/slots.h"
-#include "plugin/provider/mariadb/server/abi/series.h"
 #include "plugin/provider/mariadb/server/abi/server.h"
 #include "plugin/provider/mariadb/server/abi/symbols.h"
-#include "plugin/provider/mariadb/server/checks/row_faults.h"
 #include "plugin/provider/mariadb/server/locks/lock_holders.h"
-#include "plugin/provider/mariadb/server/locks/locked_handlers.h"
 #include "plugin/provider/mariadb/server/locks/table_locks.h"
 #include "plugin/server/constants.h"
 
+#include <stdatomic.h>
 #include <stdint.h>
 #include <stdlib.h>
 #include <string.h>
 
 #define NEAR_ROWS INT64_C(128)
 
-static struct {
-    int (*init_index)(void *handler, unsigned index, bool sorted);
-    int (*init_scan)(void *handler, bool scans);
-    int (*next)(void *handler, void *row);
-    int (*previous)(void *handler, void *row);
-    int (*lock)(void *handler, void *connection, int type);
-    int (*init_partitions)(void *handler, bool scans);
-    int (*next_of_partitions)(void *handler, void *row);
-} usual;
+static atomic_bool is_hooked;
 
 static thread_local struct {
     const void *handler; /* whose cursor a search has placed; NULL: none */
@@ -63,7 +50,7 @@ static thread_local struct {
 /* A trigger's statements scan tables on an applier too, and must get each row once. */
 static bool is_row_search(void)
 {
-    void *connection = ls_server_connection();
+    void *connection = atomic_load(&is_hooked) ? ls_server_connection() : NULL;
     struct ls_server_stage stage = {};
 
     if (connection == NULL || !ls_symbols.has_priority(connection, 0)) {
@@ -128,21 +115,21 @@ static void resume_search(void)
     search.furthest = search.position > search.furthest ? search.position : search.furthest;
 }
 
-static int init_scan(void *handler, bool scans)
+int ls_row_search_begin(void *handler, bool scans)
 {
     if (partitions.is_calling) {
-        return search.handler == handler ? 0 : usual.init_scan(handler, scans);
+        return search.handler == handler ? 0 : ls_usual.init_scan(handler, scans);
     }
     const bool searches = scans && is_row_search();
 
     if (searches && search.handler == handler) {
         if (!writes_alone()) {
-            return usual.init_scan(handler, true);
+            return ls_usual.init_scan(handler, true);
         }
         resume_search();
         return 0;
     }
-    const int rc = usual.init_scan(handler, scans);
+    const int rc = ls_usual.init_scan(handler, scans);
 
     if (!searches && search.handler != handler) {
         return rc; /* as for the rows that a trigger has changed in a table with a key */
@@ -182,16 +169,16 @@ static void end_near_leg(void)
     search.leg = search.leg == NEAR_AHEAD ? NEAR_BEHIND : NEAR_AHEAD;
 }
 
-static int restart(void *handler, void *row)
+static int restart(void *handler, uint8_t *row)
 {
-    const int rc = usual.init_scan(handler, true);
+    const int rc = ls_usual.init_scan(handler, true);
 
     search.leg = FROM_START;
     search.position = 1;
-    return rc == 0 ? usual.next(handler, row) : rc;
+    return rc == 0 ? ls_usual.next_of_scan(handler, row) : rc;
 }
 
-static int step(void *handler, void *row)
+static int step(void *handler, uint8_t *row)
 {
     if (search.leg != FROM_START && is_leg_over()) {
         if (search.leg == FAR_AHEAD) {
@@ -200,13 +187,13 @@ static int step(void *handler, void *row)
         end_near_leg();
     }
     const bool back = search.leg == NEAR_BEHIND;
-    const int rc = back ? usual.previous(handler, row) : usual.next(handler, row);
+    const int rc = back ? ls_usual.previous(handler, row) : ls_usual.next_of_scan(handler, row);
 
     search.position += back ? -1 : 1;
     return rc == LS_HA_ERR_END_OF_FILE && search.leg != FROM_START ? restart(handler, row) : rc;
 }
 
-static int next_row(void *handler, void *row)
+int ls_row_search_next(void *handler, uint8_t *row)
 {
     if (partitions.is_calling) {
         partitions.skips &= search.handler != handler;
@@ -219,7 +206,7 @@ static int next_row(void *handler, void *row)
         }
     }
     if (search.handler != handler) {
-        return usual.next(handler, row);
+        return ls_usual.next_of_scan(handler, row);
     }
     const int rc = step(handler, row);
     search.handler = rc == 0 ? handler : NULL;
@@ -234,19 +221,16 @@ static int open_partitions(void *handler, bool resumes)
         search.handler = NULL;
     }
     partitions = (typeof(partitions)){.handler = handler, .is_calling = true, .skips = resumes};
-    const int rc = usual.init_partitions(handler, true);
+    const int rc = ls_usual.init_partitions(handler, true);
     partitions.is_calling = false;
     return rc;
 }
 
-static int init_partitions(void *handler, bool scans)
+int ls_row_search_begin_partitions(void *handler, bool scans)
 {
-    if (scans && !ls_row_faults_guard_copy(handler)) {
-        return LS_HA_ERR_INTERNAL_ERROR;
-    }
     if (!scans || !is_row_search()) {
         partitions.handler = partitions.handler == handler ? NULL : partitions.handler;
-        return usual.init_partitions(handler, scans);
+        return ls_usual.init_partitions(handler, scans);
     }
     if (partitions.handler != handler || search.handler == NULL) {
         company = UNCHECKED;
@@ -255,18 +239,18 @@ static int init_partitions(void *handler, bool scans)
     return open_partitions(handler, writes_alone());
 }
 
-static int step_in_partitions(void *handler, void *row)
+static int step_in_partitions(void *handler, uint8_t *row)
 {
     partitions.is_calling = true;
-    const int rc = usual.next_of_partitions(handler, row);
+    const int rc = ls_usual.next_of_partitions(handler, row);
     partitions.is_calling = false;
     return rc;
 }
 
-static int next_of_partitions(void *handler, void *row)
+int ls_row_search_next_of_partitions(void *handler, uint8_t *row)
 {
     if (partitions.handler != handler) {
-        return usual.next_of_partitions(handler, row);
+        return ls_usual.next_of_partitions(handler, row);
     }
     int rc = step_in_partitions(handler, row);
 
@@ -277,66 +261,13 @@ static int next_of_partitions(void *handler, void *row)
     return rc;
 }
 
-static int init_index(void *handler, unsigned index, bool sorted)
+void ls_row_search_forget(const void *handler)
 {
     search.handler = search.handler == handler ? NULL : search.handler;
-    return usual.init_index(handler, index, sorted);
 }
 
-/* A statement begins or ends. */
-static int lock(void *handler, void *connection, int type)
-{
-    search.handler = search.handler == handler ? NULL : search.handler;
-    ls_sequence_locks_end();
-    if (type == LS_F_UNLCK) {
-        ls_read_session_unlock(handler);
-        ls_locked_handlers_remove(handler);
-        return usual.lock(handler, connection, type);
-    }
-    int error = ls_read_session_lock(connection, handler);
-    if (error == 0 && (error = usual.lock(handler, connection, type)) == 0) {
-        ls_locked_handlers_add(handler);
-    } else {
-        ls_read_session_unlock(handler);
-    }
-    return error;
-}
-
-/* Both handlers derive from one class. A server without partitioning needs nothing. */
-static bool wrap_partitions(ls_slot_function **innodb_next, ls_slot_function **innodb_init)
-{
-    ls_slot_function **next = ls_handler_partition_slot(innodb_next, ls_symbols.after_scans);
-    ls_slot_function **init = ls_handler_partition_slot(innodb_init, ls_symbols.after_scans);
-
-    return next == NULL || (LS_HANDLER_WRAP(next, usual.next_of_partitions, next_of_partitions) &&
-                            LS_HANDLER_WRAP(init, usual.init_partitions, init_partitions));
-}
-
-/* No exported function stands beside external_lock, so only the series says where it is. */
 bool ls_hook_row_search(void)
 {
-    if (!ls_symbols_cover(LS_FOR_SEARCH) || !ls_lock_holders_known() || ls_series() == NULL) {
-        return false;
-    }
-    ls_slot_function **scans = ls_handler_slot(ls_symbols.after_scans);
-    ls_slot_function **writes = ls_handler_slot(ls_symbols.among_writes);
-    ls_slot_function **range = ls_handler_slot(ls_symbols.read_range);
-
-    if (scans == NULL || writes == NULL || range == NULL ||
-        range[LS_RANGE_TO_INDEX_READ] !=
-            (ls_symbols.read_index != NULL ? ls_symbols.read_index : ls_symbols.read_index_11) ||
-        scans[ls_series()->scans_to_range] != ls_symbols.read_range) {
-        return false;
-    }
-    usual.previous = (typeof(usual.previous))range[LS_RANGE_TO_PREVIOUS];
-    if (!LS_HANDLER_WRAP(writes + LS_TO_LOCK, usual.lock, lock)) {
-        return false;
-    }
-    ls_read_session_sees_locks();
-    ls_sequence_locks_see(LS_SEQUENCE_LOCK_TAKEN);
-    /* The slot that begins a search comes last. */
-    return LS_HANDLER_WRAP(writes + LS_TO_INDEX_INIT, usual.init_index, init_index) &&
-           LS_HANDLER_WRAP(scans + LS_TO_NEXT, usual.next, next_row) &&
-           LS_HANDLER_WRAP(writes + LS_TO_SCAN_INIT, usual.init_scan, init_scan) &&
-           wrap_partitions(scans + LS_TO_NEXT, writes + LS_TO_SCAN_INIT);
+    atomic_store(&is_hooked, true);
+    return true;
 }

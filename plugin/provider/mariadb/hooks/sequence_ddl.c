@@ -6,6 +6,7 @@
 
 #include "plugin/provider/mariadb/hooks/parsed.h"
 #include "plugin/provider/mariadb/hooks/slots.h"
+#include "plugin/provider/mariadb/server/abi/slot_table.h"
 #include "plugin/provider/mariadb/server/abi/symbols.h"
 #include "plugin/provider/mariadb/server/session/expected_error.h"
 #include "plugin/provider/mariadb/server/sql/local_sql.h"
@@ -86,11 +87,13 @@ static bool execute(ls_server_execute *usual, void *statement, void *thd)
 
 static bool create_sequence(void *statement, void *thd)
 {
+    ls_slot_note(LS_SLOT_CREATE_SEQUENCE);
     return execute(usual_create, statement, thd);
 }
 
 static bool alter_sequence(void *statement, void *thd)
 {
+    ls_slot_note(LS_SLOT_ALTER_SEQUENCE);
     return execute(usual_alter, statement, thd);
 }
 

@@ -98,7 +98,7 @@ void ls_sequence_locks_open(const void *handler)
 {
     if (!ls_server_holds_table_locks() || !ls_session_locks_tables() ||
         atomic_load(&seen_ends) != (LS_SEQUENCE_LOCK_TAKEN | LS_SEQUENCE_LOCK_FAILED) ||
-        !ls_symbols_cover(LS_FOR_ALTER) || !ls_statement_session_is_known()) {
+        !ls_statement_session_is_known()) {
         return;
     }
     char *replicates = ls_session_replicates();

@@ -4,6 +4,7 @@
 
 #include "plugin/provider/mariadb/hooks/slots.h"
 #include "plugin/provider/mariadb/server/abi/server.h"
+#include "plugin/provider/mariadb/server/abi/slot_table.h"
 #include "plugin/provider/mariadb/server/abi/symbols.h"
 #include "plugin/provider/mariadb/server/schema/open_table.h"
 #include "plugin/provider/mariadb/server/schema/table_traits.h"
@@ -142,11 +143,13 @@ static long long evaluate_flagged(ls_sequence_function *function, void *item)
 
 static long long next_value(void *item)
 {
+    ls_slot_note(LS_SLOT_NEXT_VALUE);
     return evaluate_flagged(usual_next, item);
 }
 
 static long long set_value(void *item)
 {
+    ls_slot_note(LS_SLOT_SET_VALUE);
     return evaluate_flagged(usual_set, item);
 }
 

@@ -3,6 +3,7 @@
 
 #include "plugin/provider/mariadb/server/abi/symbols.h"
 
+#include "wsrep/os/program.h"
 #include "wsrep/os/protection.h"
 
 void *ls_slot_find(const void *table, size_t size, ls_slot_function *function)
@@ -28,7 +29,7 @@ void **ls_slot_find_exported(const void *table, ls_slot_function *function)
 
 bool ls_slot_replace(void *slot, ls_slot_function *function)
 {
-    if (slot == NULL || !ls_protection_allow_writes(slot)) {
+    if (slot == NULL || ls_program_is_own(*(void **)slot) || !ls_protection_allow_writes(slot)) {
         return false;
     }
     __atomic_store_n((ls_slot_function **)slot, function, __ATOMIC_RELEASE);

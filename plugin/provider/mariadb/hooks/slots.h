@@ -14,7 +14,7 @@ void *ls_slot_find(const void *table, size_t size, ls_slot_function *function);
 /* Finds a slot like ls_slot_find(), in an exported table, whose size the server tells. */
 void **ls_slot_find_exported(const void *table, ls_slot_function *function);
 /* Stores `function` in the slot, while other threads may call through it. Returns false if the slot
- * is NULL or its page cannot be made writable. */
+ * is NULL, has a wrapper already, or its page cannot be made writable. */
 bool ls_slot_replace(void *slot, ls_slot_function *function);
 
 #endif

@@ -3,8 +3,8 @@
 #include "plugin/provider/mariadb/hooks/stand_in.h"
 
 #include "plugin/provider/mariadb/server/abi/patches.h"
-#include "plugin/provider/mariadb/server/abi/structs.h"
 #include "plugin/provider/mariadb/server/abi/series.h"
+#include "plugin/provider/mariadb/server/abi/structs.h"
 #include "plugin/provider/mariadb/server/abi/symbols.h"
 #include "plugin/provider/mariadb/server/sql/local_sql.h"
 #include "plugin/records/feed.h"
@@ -140,13 +140,8 @@ static enum ls_rc check_all_local(struct ls_error *err)
 
 enum ls_rc ls_stand_in_cover(struct ls_error *err)
 {
-    if (ls_patches_admitted() != LS_PATCHES_ALL) {
+    if (!ls_patches_have(LS_FOR_SAFETY)) {
         return check_all_local(err);
-    }
-    if (ls_symbols.engines == NULL) {
-        return ls_error_set(err, LS_E_VERSION,
-                            "this server does not export its list of storage engines. Restore "
-                            "with a tested build of MariaDB");
     }
     for (size_t slot = 0; slot < LS_MAX_HA; slot++) {
         const struct ls_server_plugin *p = engine_at(slot);

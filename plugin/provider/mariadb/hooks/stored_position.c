@@ -3,6 +3,7 @@
 
 #include "plugin/provider/mariadb/hooks/slots.h"
 #include "plugin/provider/mariadb/server/abi/series.h"
+#include "plugin/provider/mariadb/server/abi/slot_table.h"
 #include "plugin/provider/mariadb/server/abi/structs.h"
 #include "plugin/provider/mariadb/server/abi/symbols.h"
 #include "plugin/server/constants.h"
@@ -21,6 +22,7 @@ static thread_local bool (*decides)(void);
 
 static int store(void *engine, const struct ls_server_xid *xid)
 {
+    ls_slot_note(LS_SLOT_STORE_POSITION);
     if (discards || (decides != NULL && decides())) {
         return 0;
     }

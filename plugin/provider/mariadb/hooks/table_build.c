@@ -1,31 +1,17 @@
-/* Wraps five slots of the virtual table of InnoDB's handler. A change in place is one call. A copy
- * runs from one call of extra() to another. MariaDB 11 lets writers in at its first row, and
- * afterwards applies their rows to the new table. The same slots serve row_faults.h and
- * outsiders.h. */
+/* See table_build.h. A change in place is one call of InnoDB's handler. A copy runs from one call
+ * of extra() to another. MariaDB 11 lets writers in at its first row, and afterwards applies their
+ * rows to the new table. */
 #include "plugin/provider/mariadb/hooks/table_build.h"
 
-#include "plugin/provider/mariadb/hooks/failed_creation.h"
 #include "plugin/provider/mariadb/hooks/handler_slots.h"
-#include "plugin/provider/mariadb/hooks/own_time.h"
-#include "plugin/provider/mariadb/hooks/sequence_locks.h"
 #include "plugin/provider/mariadb/server/abi/series.h"
 #include "plugin/provider/mariadb/server/abi/server.h"
 #include "plugin/provider/mariadb/server/abi/symbols.h"
-#include "plugin/provider/mariadb/server/checks/row_faults.h"
 #include "plugin/provider/mariadb/server/session/isolation.h"
-#include "plugin/provider/mariadb/server/session/outsiders.h"
 #include "plugin/provider/mariadb/server/session/session.h"
 #include "plugin/server/constants.h"
 
 #include <stdatomic.h>
-
-static struct {
-    bool (*alter)(void *handler, void *table, void *change);
-    int (*extra)(void *handler, int what);
-    int (*write)(void *handler, const void *row);
-    int (*update)(void *handler, const void *before, const void *after);
-    int (*remove)(void *handler, const void *row);
-} usual;
 
 static atomic_bool hooked;
 
@@ -102,16 +88,16 @@ static bool is_sound(void)
     return ls_session_error() == 0 && !ls_server_is_killed();
 }
 
-static bool alter_in_place(void *handler, void *table, void *change)
+bool ls_table_build_alter(void *handler, void *table, void *change)
 {
     if (own.phase == WATCHED) {
         begin(LS_BUILD_IN_PLACE);
     }
     if (own.phase != BEGUN) {
-        return is_refused() || usual.alter(handler, table, change);
+        return is_refused() || ls_usual.alter(handler, table, change);
     }
     leave();
-    return !finish(!usual.alter(handler, table, change) && is_sound());
+    return !finish(!ls_usual.alter(handler, table, change) && is_sound());
 }
 
 /* The server makes no call between the rows that writers have left and its request for a stronger
@@ -132,21 +118,10 @@ static bool end_copy(bool built)
 }
 
 /* Whichever way an ALTER TABLE takes, it announces the rename, and heeds an error there. */
-static int extra(void *handler, int what)
+int ls_table_build_extra(void *handler, int what)
 {
-    if (what == LS_HA_EXTRA_ADD_CHILDREN_LIST && ls_row_faults_refuse_open()) {
-        return LS_HA_ERR_INTERNAL_ERROR;
-    }
-    if (what == LS_HA_EXTRA_ADD_CHILDREN_LIST) {
-        ls_sequence_locks_open(handler);
-    }
-    if (what == LS_HA_EXTRA_ADD_CHILDREN_LIST) {
-        ls_own_time_note_open();
-    } else if (what == LS_HA_EXTRA_NO_IGNORE_DUP_KEY) {
-        ls_failed_creation_note_last_row(handler);
-    }
     if (own.phase == UNWATCHED) {
-        return usual.extra(handler, what);
+        return ls_usual.extra(handler, what);
     }
     const enum ls_copy_step step = ls_series_copy_step(what);
     const bool renames = what == LS_HA_EXTRA_PREPARE_FOR_RENAME, ends = step == LS_COPY_ENDS;
@@ -154,7 +129,7 @@ static int extra(void *handler, int what)
         own.copy = handler;
         begin(step == LS_COPY_BEGINS ? LS_BUILD_COPY : LS_BUILD_EXCLUSIVE);
     }
-    const int rc = usual.extra(handler, what);
+    const int rc = ls_usual.extra(handler, what);
     bool goes_on = !renames || !is_refused();
     if (handler == own.copy && (own.phase == BEGUN || own.phase == WORKING) &&
         (ends || what == LS_HA_EXTRA_NO_IGNORE_DUP_KEY)) {
@@ -165,9 +140,8 @@ static int extra(void *handler, int what)
     return rc != 0 || goes_on ? rc : LS_HA_ERR_ABORTED_BY_USER;
 }
 
-static bool may_change_row(const void *handler)
+bool ls_table_build_admits_row(const void *handler)
 {
-    ls_failed_creation_note_row();
     if (own.phase == UNWATCHED || handler != own.copy) {
         return true;
     }
@@ -182,59 +156,10 @@ static bool may_change_row(const void *handler)
     return !is_refused();
 }
 
-static int write_row(void *handler, const void *row)
-{
-    if (ls_outsiders_refuse_row(handler)) {
-        return LS_HA_ERR_INTERNAL_ERROR;
-    }
-    return may_change_row(handler) ? usual.write(handler, row) : LS_HA_ERR_ABORTED_BY_USER;
-}
-
-static int update_row(void *handler, const void *before, const void *after)
-{
-    if (ls_outsiders_refuse_row(handler)) {
-        return LS_HA_ERR_INTERNAL_ERROR;
-    }
-    if (ls_row_faults_update_skips_parents(handler, before, after)) {
-        const int error = usual.remove(handler, before);
-
-        return error != 0 ? error : ls_row_faults_fail_replacement(usual.write(handler, after));
-    }
-    return may_change_row(handler) ? usual.update(handler, before, after)
-                                   : LS_HA_ERR_ABORTED_BY_USER;
-}
-
-static int delete_row(void *handler, const void *row)
-{
-    if (ls_outsiders_refuse_row(handler) || ls_row_faults_refuse_delete(handler)) {
-        return LS_HA_ERR_INTERNAL_ERROR;
-    }
-    return may_change_row(handler) ? usual.remove(handler, row) : LS_HA_ERR_ABORTED_BY_USER;
-}
-
-static bool is_inherited(ls_slot_function *const *slot)
-{
-    return ls_symbols_is_named(*(void *const *)slot, LS_HANDLER_METHODS);
-}
-
 bool ls_hook_table_build(void)
 {
-    ls_slot_function **early =
-        ls_isolation_find() ? ls_handler_slot(ls_symbols.before_extra) : NULL;
-    ls_slot_function **late = ls_handler_slot(ls_symbols.among_writes);
-
-    if (early == NULL || late == NULL || late + LS_TO_ALTER <= early + LS_TO_EXTRA ||
-        !is_inherited(late + LS_TO_FIRST_INHERITED) ||
-        !is_inherited(late + LS_TO_SECOND_INHERITED) || is_inherited(late + LS_TO_ALTER) ||
-        is_inherited(early + LS_TO_EXTRA)) {
-        return false;
-    }
-    atomic_store(&hooked, LS_HANDLER_WRAP(late + LS_TO_ALTER, usual.alter, alter_in_place) &&
-                              LS_HANDLER_WRAP(early + LS_TO_EXTRA, usual.extra, extra) &&
-                              LS_HANDLER_WRAP(late + LS_TO_WRITE, usual.write, write_row) &&
-                              LS_HANDLER_WRAP(late + LS_TO_UPDATE, usual.update, update_row) &&
-                              LS_HANDLER_WRAP(late + LS_TO_DELETE, usual.remove, delete_row));
-    return atomic_load(&hooked);
+    atomic_store(&hooked, true);
+    return true;
 }
 
 bool ls_table_build_is_hooked(void)

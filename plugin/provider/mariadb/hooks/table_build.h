@@ -31,6 +31,12 @@ struct ls_table_build_calls {
 bool ls_hook_table_build(void);
 bool ls_table_build_is_hooked(void);
 
+/* For handler.c. The first two call InnoDB's inplace_alter_table() and extra(). */
+bool ls_table_build_alter(void *handler, void *table, void *change);
+int ls_table_build_extra(void *handler, int what);
+/* Counts a row that is about to change. False: it is one of a copy, which must fail. */
+bool ls_table_build_admits_row(const void *handler);
+
 /* Watches this thread's statement on that table until `finish` or the next call. The names must
  * live as long. */
 void ls_table_build_watch(const struct ls_table_build_calls *calls, const char *db,

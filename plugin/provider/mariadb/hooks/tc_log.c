@@ -3,6 +3,7 @@
 
 #include "plugin/provider/mariadb/hooks/slots.h"
 #include "plugin/provider/mariadb/server/abi/server.h"
+#include "plugin/provider/mariadb/server/abi/slot_table.h"
 #include "plugin/provider/mariadb/server/abi/symbols.h"
 #include "plugin/provider/mariadb/server/durability/unsynced_commit.h"
 
@@ -41,6 +42,7 @@ bool ls_tc_log_omits_prepare(uintptr_t a, uintptr_t b, uintptr_t c)
 static int make_entry(void *log, void *connection, unsigned long long xid, bool all,
                       bool prepare_ordered, bool commit_ordered)
 {
+    ls_slot_note(LS_SLOT_TC_LOG_COMMIT);
     const bool is_unprepared = unprepared.connection == connection &&
                                unprepared.id == ls_symbols.transaction_id(connection);
 
@@ -50,22 +52,31 @@ static int make_entry(void *log, void *connection, unsigned long long xid, bool 
                                                     commit_ordered);
 }
 
+/* The wrapper of unlog(), whose parameters differ between the series. */
+static bool has_no_entry(unsigned long cookie)
+{
+    ls_slot_note(LS_SLOT_TC_LOG_FORGET);
+    return cookie == NO_ENTRY;
+}
+
 static int free_entry(void *log, unsigned long cookie, unsigned long long xid)
 {
-    return cookie == NO_ENTRY ? 0 : ls_symbols.tc_log_forget(log, cookie, xid);
+    return has_no_entry(cookie) ? 0 : ls_symbols.tc_log_forget(log, cookie, xid);
 }
 
 static int free_entry_12(void *log, void *connection, unsigned long cookie, unsigned long long xid)
 {
-    return cookie == NO_ENTRY ? 0 : ls_symbols.tc_log_forget_12(log, connection, cookie, xid);
+    return has_no_entry(cookie) ? 0 : ls_symbols.tc_log_forget_12(log, connection, cookie, xid);
 }
 
 bool ls_hook_tc_log(void)
 {
     const struct ls_symbols *s = &ls_symbols;
     const bool is_12 = s->tc_log_forget_12 != NULL;
-    ls_slot_function *usual = is_12 ? (ls_slot_function *)s->tc_log_forget_12 : (ls_slot_function *)s->tc_log_forget;
-    ls_slot_function *ours = is_12 ? (ls_slot_function *)free_entry_12 : (ls_slot_function *)free_entry;
+    ls_slot_function *usual =
+        is_12 ? (ls_slot_function *)s->tc_log_forget_12 : (ls_slot_function *)s->tc_log_forget;
+    ls_slot_function *ours =
+        is_12 ? (ls_slot_function *)free_entry_12 : (ls_slot_function *)free_entry;
     void **makes = ls_slot_find_exported(s->tc_log_table, (ls_slot_function *)s->tc_log_commit);
     void **frees = ls_slot_find_exported(s->tc_log_table, usual);
 

@@ -107,7 +107,7 @@ static bool has_symbols(void)
 {
     const struct ls_symbols *s = &ls_symbols;
 
-    return ls_symbols_cover(LS_FOR_ANSWERS) && ls_statement_session_init() &&
+    return ls_patches_have(LS_FOR_SAFETY) && ls_statement_session_init() &&
            s->transaction_id != NULL && s->transaction_state != NULL && s->test_options != NULL &&
            s->status != NULL && s->report_error != NULL && s->lock != NULL && s->unlock != NULL;
 }

@@ -226,7 +226,7 @@ static bool want_domain(uint32_t domain)
 
 enum ls_rc ls_mirror_open(struct ls_error *err)
 {
-    if (ls_patches_admitted() == LS_PATCHES_ALL || !ls_server_has_tables()) {
+    if (ls_patches_have(LS_FOR_SAFETY) || !ls_server_has_tables()) {
         return LS_OK;
     }
     char *command = ls_start_options_of_command(), *all = NULL;

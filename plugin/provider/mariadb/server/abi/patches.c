@@ -1,24 +1,19 @@
 /* See patches.h. */
 #include "plugin/provider/mariadb/server/abi/patches.h"
 
-static ls_guarantee_set admitted = LS_PATCHES_ALL;
+static unsigned chosen;
 
-void ls_patches_admit(ls_guarantee_set guarantees)
+void ls_patches_choose(unsigned sets)
 {
-    admitted = guarantees;
+    chosen = ls_patch_sets_usable(sets);
 }
 
-ls_guarantee_set ls_patches_admitted(void)
+unsigned ls_patches_chosen(void)
 {
-    return admitted;
+    return chosen;
 }
 
-bool ls_patches_are_used(void)
+bool ls_patches_have(enum ls_patch_set set)
 {
-    return admitted != LS_PATCHES_NONE;
-}
-
-bool ls_patches_permit(ls_guarantee_set guarantees)
-{
-    return ((guarantees != 0 ? guarantees : LS_PATCHES_GENERAL) & admitted) != 0;
+    return (chosen & set) != 0;
 }

@@ -172,6 +172,16 @@ bool ls_series_build_is_tested(void)
            (!names_packager || is_from_packager(announced));
 }
 
+bool ls_series_build_is_known(void)
+{
+#ifdef __x86_64__
+    return ls_series_build_is_tested() && row->packager != NULL && ls_symbols.version != NULL &&
+           strstr(ls_symbols.version, row->packager) != NULL;
+#else
+    return false;
+#endif
+}
+
 /* HA_EXTRA_BEGIN_ALTER_IGNORE_COPY has taken the number of the copy's end, in some release before
  * the tested ones. Where it is in doubt it counts as the end, after which the rest runs in the
  * order. */

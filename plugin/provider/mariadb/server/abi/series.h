@@ -34,8 +34,8 @@ struct ls_series {
     struct ls_engine_slots slots;
     size_t engine_to_position; /* the words from a handler's ht to its ref, which dup_ref follows */
     size_t create_table_engine_at; /* the name of its storage engine, in a Sql_cmd_create_table */
-    ptrdiff_t scans_to_range;      /* in a handler's virtual table, from after_scans to read_range */
-    ptrdiff_t block_size_word;     /* where my_malloc() keeps the size of a block */
+    ptrdiff_t scans_to_range;  /* in a handler's virtual table, from after_scans to read_range */
+    ptrdiff_t block_size_word; /* where my_malloc() keeps the size of a block */
     size_t client_flag_to_retries; /* in a THD, the bytes up to wsrep_retry_counter */
     struct ls_sequence_layout sequence;
     /* An applier reads the columns that an event lacks before it computes an indexed one. */
@@ -190,6 +190,10 @@ void *ls_series_binlog_engine(void);
 /* Whether Lockstep was tested with this release, from this packager. If the option --version hides
  * the packager, the release decides alone. */
 bool ls_series_build_is_tested(void);
+/* Whether this is known to be one of the packager's own builds that Lockstep was tested with. The
+ * same release from another compiler, or for another processor, can have inlined other calls. */
+bool ls_series_build_is_known(void);
+
 enum ls_copy_step { LS_COPY_NO_STEP, LS_COPY_BEGINS, LS_COPY_ENDS };
 /* Returns what an operation of handler::extra() means for the copy of a table. */
 enum ls_copy_step ls_series_copy_step(int operation);

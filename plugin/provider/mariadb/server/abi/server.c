@@ -363,7 +363,7 @@ static thread_local const char *explanation;
 void ls_server_explain_failure(const char *reason)
 {
     /* Without the hook error-handler, this error takes the place of the server's. */
-    if (reason != NULL && !ls_patches_permit(LS_FOR_PURGE | LS_FOR_REPLACE)) {
+    if (reason != NULL && !ls_patches_have(LS_FOR_SAFETY)) {
         (void)ls_server_fail_statement(reason);
         return;
     }

@@ -13,14 +13,13 @@
 #define COUNTER_OFFSET_MAX 65536 /* in a session's status; an address is larger */
 
 struct entry {
-    ls_guarantee_set guarantees;
+    unsigned set;
     const char *field;
     const char *symbol;
     size_t offset;
 };
 
-#define ENTRY(guarantees, field, symbol, ...)                                                      \
-    {guarantees, #field, symbol, offsetof(struct ls_symbols, field)},
+#define ENTRY(set, field, symbol, ...) {set, #field, symbol, offsetof(struct ls_symbols, field)},
 
 static const struct entry entries[] = {LS_SYMBOLS(ENTRY, ENTRY)};
 #define ENTRIES (sizeof(entries) / sizeof(entries[0]))
@@ -77,10 +76,9 @@ static bool is_among(const char *symbol, const char *const *list, size_t count)
     return false;
 }
 
-static bool is_permitted(const struct entry *e)
+static bool is_public(const struct entry *e)
 {
-    return ls_patches_permit(e->guarantees) ||
-           is_among(e->symbol, public_symbols,
+    return is_among(e->symbol, public_symbols,
                     sizeof(public_symbols) / sizeof(public_symbols[0])) ||
            is_among(e->symbol, other_symbols, sizeof(other_symbols) / sizeof(other_symbols[0]));
 }
@@ -133,19 +131,20 @@ bool ls_symbols_is_named(const void *address, const char *prefix)
            strncmp(info.dli_sname, prefix, strlen(prefix)) == 0;
 }
 
-void ls_symbols_load(void)
+void ls_symbols_load(bool is_patched)
 {
     static ls_mutex lock = LS_MUTEX_STATIC;
-    static bool loaded;
+    static bool loaded, was_patched;
 
     ls_mutex_lock(&lock);
-    if (!loaded) {
+    if (!loaded || is_patched != was_patched) {
         for (size_t i = 0; i < ENTRIES; i++) {
-            void *address =
-                is_permitted(&entries[i]) ? dlsym(RTLD_DEFAULT, entries[i].symbol) : NULL;
+            void *address = is_patched || is_public(&entries[i])
+                                ? dlsym(RTLD_DEFAULT, entries[i].symbol)
+                                : NULL;
             memcpy((char *)&ls_symbols + entries[i].offset, (void *)&address, sizeof(address));
         }
-        if (ls_symbols.status == NULL && ls_patches_admitted() != LS_PATCHES_ALL) {
+        if (!is_patched) {
             ls_symbols.status = ls_symbols.error_number; /* a release build gives 0 for no error */
         }
         if (ls_symbols.interrupt == NULL) {
@@ -163,6 +162,7 @@ void ls_symbols_load(void)
             ls_symbols.counters = NULL;
         }
         loaded = true;
+        was_patched = is_patched;
     }
     ls_mutex_unlock(&lock);
 }
@@ -192,7 +192,8 @@ static bool is_renamed(const struct entry *a, const struct entry *b)
 {
     size_t len = strlen(a->field);
 
-    return strncmp(a->field, b->field, len) == 0 && (strcmp(b->field + len, "_11") == 0 || strcmp(b->field + len, "_12") == 0);
+    return strncmp(a->field, b->field, len) == 0 &&
+           (strcmp(b->field + len, "_11") == 0 || strcmp(b->field + len, "_12") == 0);
 }
 
 void ls_symbols_each_missing(ls_missing_fn *fn, void *ctx)
@@ -203,21 +204,8 @@ void ls_symbols_each_missing(ls_missing_fn *fn, void *ctx)
         if (i + 1 < ENTRIES && is_renamed(e, &entries[i + 1])) {
             found = is_found(&entries[++i]) || found;
         }
-        if (!found && e->guarantees != 0) {
-            fn(ctx, e->symbol, e->guarantees);
+        if (!found && e->set != 0) {
+            fn(ctx, e->symbol, e->set);
         }
     }
-}
-
-static void note_lost(void *lost, const char *symbol, ls_guarantee_set guarantees)
-{
-    *(ls_guarantee_set *)lost |= guarantees;
-}
-
-bool ls_symbols_cover(ls_guarantee_set guarantees)
-{
-    ls_guarantee_set lost = 0;
-
-    ls_symbols_each_missing(note_lost, &lost);
-    return (lost & guarantees) == 0;
 }

@@ -47,8 +47,7 @@ void ls_apply_failure_note(unsigned code, const char *message, bool is_first)
 
 void ls_apply_failure_note_audited(unsigned code, const char *message)
 {
-    if (!ls_patches_permit(LS_FOR_REPLACE | LS_FOR_PURGE) &&
-        !ls_apply_failure_is_of_copy(code, message)) {
+    if (!ls_patches_have(LS_FOR_SAFETY) && !ls_apply_failure_is_of_copy(code, message)) {
         ls_apply_failure_note(code, message, ls_session_error() == 0);
     }
 }

@@ -169,7 +169,7 @@ void ls_replace_watch(const struct ls_replace_watcher *w, void *ctx)
         while (atomic_load(&calls) > 0) {
             ls_thread_sleep(POLL_US);
         }
-    } else if (ls_symbols_cover(LS_FOR_REPLACE)) {
+    } else if (ls_patches_have(LS_FOR_SAFETY)) {
         atomic_store(&watcher_ctx, ctx);
         atomic_store(&watcher, w);
     }

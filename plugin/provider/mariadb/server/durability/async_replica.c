@@ -50,8 +50,8 @@ static bool has_created_for_rows(void *connection)
 {
     const struct ls_symbols *s = &ls_symbols;
 
-    return ls_symbols_cover(LS_FOR_REPLACE) && s->test_options != NULL &&
-           s->replicates(connection) && s->test_options(connection, LS_OPTION_GTID_BEGIN) != 0 &&
+    return ls_patches_have(LS_FOR_SAFETY) && s->test_options != NULL && s->replicates(connection) &&
+           s->test_options(connection, LS_OPTION_GTID_BEGIN) != 0 &&
            s->has_priority(connection, 0) == 0;
 }
 

@@ -6,6 +6,7 @@
 #include "plugin/provider/mariadb/server/abi/mirror.h"
 #include "plugin/provider/mariadb/server/abi/series.h"
 #include "plugin/provider/mariadb/server/abi/server.h"
+#include "plugin/provider/mariadb/server/abi/slot_table.h"
 #include "plugin/provider/mariadb/server/abi/structs.h"
 #include "plugin/provider/mariadb/server/abi/symbols.h"
 #include "plugin/provider/mariadb/server/durability/redo_sql.h"
@@ -173,6 +174,7 @@ static void set_flush(unsigned long value)
 
 static void update_flush(void *connection, void *variable, void *storage, const void *value)
 {
+    ls_slot_note(LS_SLOT_FLUSH_SETTING);
     set_flush(*(const unsigned long *)value);
 }
 

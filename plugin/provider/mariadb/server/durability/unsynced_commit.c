@@ -19,22 +19,18 @@ static ls_omits_prepares *_Atomic omits_prepares;
 static void *omits_prepares_ctx;
 static thread_local bool unprepared;
 
-void ls_unsynced_commit_find(ls_storage_call *const *innodb)
+bool ls_unsynced_commit_find(ls_storage_call *const *innodb)
 {
     const struct ls_engine_slots *at = &ls_series()->slots;
 
     for (size_t i = at->commit; i <= at->prepare_ordered + 1; i++) {
         if ((innodb[i] == NULL) != (i == at->prepare_ordered)) {
-            return;
+            return false;
         }
     }
     commit_ordered = innodb[at->commit_ordered];
     atomic_store(&knows_layout, true);
-}
-
-bool ls_unsynced_commit_knows_layout(void)
-{
-    return atomic_load(&knows_layout);
+    return true;
 }
 
 static bool is_for_all(uintptr_t b, uintptr_t c)

@@ -13,10 +13,9 @@
  * 11.8. */
 typedef int ls_storage_call(uintptr_t a, uintptr_t b, uintptr_t c);
 
-/* Finds commit_ordered in InnoDB's handlerton. Only in a known series. */
-void ls_unsynced_commit_find(ls_storage_call *const *innodb);
-/* Whether that has succeeded. The prepare then follows the rollback. */
-bool ls_unsynced_commit_knows_layout(void);
+/* Finds commit_ordered in InnoDB's handlerton, and returns whether it has. Only in a known series.
+ */
+bool ls_unsynced_commit_find(ls_storage_call *const *innodb);
 /* Before each call of InnoDB's commit, with its arguments. */
 void ls_unsynced_commit_before(uintptr_t a, uintptr_t b, uintptr_t c);
 /* Returns this thread's connection if these arguments of InnoDB's prepare end its certified

@@ -78,7 +78,7 @@ static int find_next(void *ticket, void *arg, bool granted)
 
 static bool is_known(void)
 {
-    return ls_symbols_cover(LS_FOR_ALTER) && ls_lock_holders_known() && ls_lock_waits_known();
+    return ls_patches_have(LS_FOR_SAFETY) && ls_lock_holders_known() && ls_lock_waits_known();
 }
 
 unsigned long ls_blocker_behind(unsigned long id)

@@ -14,7 +14,7 @@ bool ls_lock_holders_known(void)
     const struct ls_symbols *s = &ls_symbols;
     bool missing = s->transaction_id == NULL || s->kill_level == NULL || s->interrupt == NULL;
 
-    return !missing && ls_symbols_cover(LS_FOR_ALTER | LS_FOR_DEADLOCK);
+    return !missing && ls_patches_have(LS_FOR_SAFETY);
 }
 
 uint64_t ls_lock_holder_transaction(const void *connection)

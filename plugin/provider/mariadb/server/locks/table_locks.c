@@ -35,7 +35,7 @@ static _Atomic ptrdiff_t owner_offset;
 
 bool ls_table_locks_known(void)
 {
-    return ls_symbols_cover(LS_FOR_ALTER) && ls_session_replicates() != NULL;
+    return ls_patches_have(LS_FOR_SAFETY) && ls_session_replicates() != NULL;
 }
 
 static void *own_context(void)
@@ -226,7 +226,7 @@ static bool client_knows_layout(void)
 
 void ls_table_locks_find_owners(void)
 {
-    if (ls_symbols_cover(LS_FOR_ALTER) && owner_offset == 0 && ls_server_connection() != NULL &&
+    if (ls_patches_have(LS_FOR_SAFETY) && owner_offset == 0 && ls_server_connection() != NULL &&
         learn_layout_as_client()) {
         owner_word = layout.context_word;
         owner_offset = layout.context_offset;

@@ -49,9 +49,7 @@ void ls_victim_find_layout(void)
     void *connection = ls_server_connection();
 
     if (connection == NULL || ls_symbols.lock == NULL || ls_symbols.unlock == NULL ||
-        ls_symbols.transaction_id == NULL ||
-        !ls_patches_permit(LS_FOR_REPLACE | LS_FOR_STREAMS | LS_FOR_ROLLBACK |
-                           LS_FOR_TRANSPARENT) ||
+        ls_symbols.transaction_id == NULL || !ls_patches_have(LS_FOR_SAFETY) ||
         atomic_exchange(&searched, true)) {
         return;
     }

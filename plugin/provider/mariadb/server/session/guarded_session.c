@@ -55,14 +55,14 @@ bool ls_guarded_session_may_lose_rows(bool has_savepoint)
 {
     const long long unchecked = LS_OPTION_NO_FOREIGN_KEY_CHECKS | LS_OPTION_RELAXED_UNIQUE_CHECKS;
 
-    return !ls_patches_permit(LS_FOR_ROLLBACK) && ls_server_is_in_transaction() &&
+    return !ls_patches_have(LS_FOR_SAFETY) && ls_server_is_in_transaction() &&
            (has_savepoint || ls_symbols.test_options(connection(), unchecked) == unchecked) &&
            ls_guarded_session_is_client("");
 }
 
 bool ls_guarded_session_follows_replacements(void)
 {
-    return !ls_patches_permit(LS_FOR_REPLACE);
+    return !ls_patches_have(LS_FOR_SAFETY);
 }
 
 void ls_guarded_session_stop(const char *reason)

@@ -25,13 +25,6 @@ static const void *find_variable(const char *name)
 
 bool ls_isolation_find(void)
 {
-    const struct ls_symbols *s = &ls_symbols;
-
-    if (!ls_symbols_cover(LS_FOR_BUILD | LS_FOR_ALTER | LS_FOR_KILL | LS_FOR_REFUSED_DDL) ||
-        s->owns_lock == NULL || s->is_local == NULL || s->interrupt == NULL ||
-        s->session_slot == NULL || s->global_slot == NULL) {
-        return false;
-    }
     lock_wait = find_variable("lock_wait_timeout");
     appliers = find_variable("wsrep_slave_threads");
     time_limit = find_variable("max_statement_time");

@@ -30,9 +30,8 @@ static bool is_needed(void)
 {
     const struct ls_symbols *s = &ls_symbols;
 
-    return ls_mirror_is_open() && !ls_patches_permit(LS_FOR_ANSWERS) && s->raise_error != NULL &&
-           s->transaction_state != NULL && s->lock != NULL && s->unlock != NULL &&
-           ls_server_connection() != NULL;
+    return ls_mirror_is_open() && s->raise_error != NULL && s->transaction_state != NULL &&
+           s->lock != NULL && s->unlock != NULL && ls_server_connection() != NULL;
 }
 
 static struct ls_lexer at_verb(const char *statement, struct ls_sql_text *text)

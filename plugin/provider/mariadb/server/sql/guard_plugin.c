@@ -18,8 +18,7 @@ static atomic_bool is_running, was_tried;
 
 bool ls_guard_plugin_is_needed(void)
 {
-    return ls_mirror_facts.is_open &&
-           (!ls_patches_permit(LS_FOR_LOCAL_WRITES) || !ls_patches_permit(LS_FOR_REPLACE));
+    return ls_mirror_facts.is_open;
 }
 
 bool ls_guard_plugin_is_missing(void)

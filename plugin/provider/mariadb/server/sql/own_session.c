@@ -2,7 +2,6 @@
  * patches the service makes a connection itself, which only it can reach. */
 #include "plugin/provider/mariadb/server/sql/own_session.h"
 
-#include "plugin/provider/mariadb/server/abi/patches.h"
 #include "plugin/provider/mariadb/server/abi/server.h"
 #include "plugin/provider/mariadb/server/abi/structs.h"
 #include "plugin/provider/mariadb/server/abi/symbols.h"
@@ -30,8 +29,7 @@ bool ls_own_session_known(void)
     const struct ls_symbols *s = &ls_symbols;
 
     return s->sql != NULL &&
-           (ls_own_connection_known() || (ls_patches_admitted() != LS_PATCHES_ALL &&
-                                          s->begin_thread != NULL && s->end_thread != NULL));
+           (ls_own_connection_known() || (s->begin_thread != NULL && s->end_thread != NULL));
 }
 
 bool ls_own_session_open(struct ls_own_session *s)

@@ -86,7 +86,7 @@ static enum ls_rc check_login(const char *lines, struct ls_error *err)
 
     if (ls_start_option_find(lines, "init-connect", text, size)) {
         rc = check_script("init_connect", &(struct ls_sql_text){text, strlen(text), 0},
-                          ls_symbols_cover(LS_FOR_BUILD),
+                          ls_patches_have(LS_FOR_SAFETY),
                           "Remove that statement. To record logins, use the plugin server_audit",
                           err);
     }

@@ -80,7 +80,7 @@ void ls_id_step_follow(bool is_transparent)
 {
     unsigned error = 0;
 
-    if (increment == NULL || offset == NULL || !ls_symbols_cover(LS_FOR_IDS)) {
+    if (increment == NULL || offset == NULL || !ls_patches_have(LS_FOR_TRANSPARENT)) {
         atomic_store(&is_one, is_transparent);
         return;
     }
