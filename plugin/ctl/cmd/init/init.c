@@ -17,6 +17,7 @@
 #include "plugin/ctl/host/server.h"
 #include "plugin/ctl/host/service.h"
 #include "plugin/ctl/host/tls_renewal.h"
+#include "plugin/ctl/host/unpatched_settings.h"
 #include "plugin/ctl/os/terminal.h"
 #include "plugin/ctl/schema/other_engines.h"
 #include "sst/state/grastate.h"
@@ -122,6 +123,7 @@ static enum ls_ctl_exit finish(struct ls_ctl_node *n, const struct ls_setup_memb
     enum ls_rc rc = ls_local_server_start(n, &err);
 
     n->timeout_us = 0;
+    rc = rc != LS_OK ? rc : ls_unpatched_settle(n, &err);
     rc = rc != LS_OK ? rc : ls_local_server_verify(n, m, &err);
     rc = rc != LS_OK ? rc : choose_other_engines(n, &err);
     const bool is_refused = rc == LS_OK && make_transparent(n, &refusal) != LS_OK;
@@ -148,7 +150,7 @@ static enum ls_ctl_exit finish(struct ls_ctl_node *n, const struct ls_setup_memb
         ls_ctl_say(LS_CTL_PLAIN,
                    "cluster.transparent is off, %s. 'lockstepctl doctor' says what the schema "
                    "needs without it.",
-                   ls_ctl_status(n, "lockstep_server_omitted")[0] != '\0'
+                   !ls_ctl_status_is(n, "lockstep_server_mode", "patched")
                        ? "because this server runs without its patches"
                        : "as the options, the restored data or this server require");
     }

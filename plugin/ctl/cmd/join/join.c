@@ -21,6 +21,7 @@
 #include "plugin/ctl/host/server.h"
 #include "plugin/ctl/host/service.h"
 #include "plugin/ctl/host/tls_renewal.h"
+#include "plugin/ctl/host/unpatched_settings.h"
 #include "plugin/ctl/os/host.h"
 #include "plugin/ctl/os/input.h"
 #include "plugin/ctl/os/terminal.h"
@@ -127,6 +128,7 @@ static enum ls_ctl_exit finish(struct ls_ctl_node *n, const struct ls_setup_memb
     struct ls_error err;
     enum ls_rc rc = ls_local_server_start(n, &err);
 
+    rc = rc != LS_OK ? rc : ls_unpatched_settle(n, &err);
     rc = rc != LS_OK ? rc : ls_local_server_verify(n, m, &err);
     rc = rc != LS_OK ? rc : ls_setup_causal_reads_settle(n, &err);
     rc = rc != LS_OK ? rc : ls_setup_upgrade_await(&err);
