@@ -30,22 +30,13 @@ static bool execute_alter(void *statement, void *thd)
     return !ok;
 }
 
-static bool has_symbols(void)
-{
-    const struct ls_symbols *s = &ls_symbols;
-
-    return s->begin_statement != NULL && s->run_statement != NULL && s->end_statement != NULL &&
-           s->begin_runnable != NULL && s->current != NULL && s->report_error != NULL &&
-           s->status != NULL && s->push_handler != NULL && s->pop_handler != NULL;
-}
-
 bool ls_hook_alter_table(void)
 {
     const struct ls_symbols *s = &ls_symbols;
     void *slot = ls_slot_find((void *)s->alter_table, s->alter_table_size,
                               (ls_slot_function *)s->execute_alter);
 
-    return has_symbols() && ls_slot_replace(slot, (ls_slot_function *)execute_alter);
+    return ls_slot_replace(slot, (ls_slot_function *)execute_alter);
 }
 
 void ls_alter_table_intercept(bool (*fn)(struct ls_parsed_alter *statement))

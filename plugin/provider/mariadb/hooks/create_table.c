@@ -29,7 +29,7 @@ static bool execute_create(void *statement, void *thd)
     ls_slot_note(LS_SLOT_CREATE_TABLE);
     bool (*fn)(struct ls_parsed_create *) = atomic_load(&interceptor);
 
-    if (fn == NULL || ls_symbols.begin_statement == NULL) { /* layouts.h may take that out */
+    if (fn == NULL) {
         return !ls_create_table_proceed(statement);
     }
     ls_failed_creation_begin();
@@ -46,10 +46,7 @@ bool ls_hook_create_table(void)
     const struct ls_symbols *s = &ls_symbols;
     void **slot = ls_slot_find_exported(s->create_table, s->execute_create);
 
-    if (ls_series() == NULL || slot == NULL || s->begin_statement == NULL ||
-        s->run_statement == NULL || s->end_statement == NULL || s->begin_runnable == NULL ||
-        s->current == NULL || s->report_error == NULL || s->status == NULL ||
-        !ls_own_session_known()) {
+    if (slot == NULL) {
         return false;
     }
     usual = (ls_server_execute *)*slot;

@@ -37,9 +37,6 @@ static void handle_error(unsigned code, const char *text, unsigned long flags)
 
 bool ls_hook_error_handler(void)
 {
-    if (ls_symbols.error_handler == NULL) {
-        return false;
-    }
     if (*ls_symbols.error_handler != handle_error) {
         usual_handler = *ls_symbols.error_handler;
         *ls_symbols.error_handler = handle_error;

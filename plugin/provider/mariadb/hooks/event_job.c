@@ -10,7 +10,6 @@
 #include "plugin/provider/mariadb/server/abi/structs.h"
 #include "plugin/provider/mariadb/server/abi/symbols.h"
 #include "plugin/provider/mariadb/server/session/statement_session.h"
-#include "plugin/provider/mariadb/server/sql/own_session.h"
 #include "plugin/server/constants.h"
 
 #include "wsrep/base/logger.h"
@@ -97,8 +96,7 @@ bool ls_hook_event_job(void)
     const struct ls_symbols *s = &ls_symbols;
     void **slot = ls_slot_find_exported(s->event_job, s->load_job);
 
-    if (slot == NULL || s->context_table == NULL || s->close_tables == NULL ||
-        s->report_error == NULL || !ls_own_session_known() || !ls_statement_session_init()) {
+    if (slot == NULL || !ls_statement_session_init()) {
         return false;
     }
     usual = (bool (*)(void *, void *, void *))*slot;

@@ -46,7 +46,7 @@ static int abort_after_failure(int error)
 {
     void *connection = error != 0 ? ls_server_connection() : NULL;
 
-    if (connection != NULL && ls_symbols.is_local(connection) && ls_symbols.replicates != NULL &&
+    if (connection != NULL && ls_symbols.is_local(connection) &&
         ls_symbols.replicates(connection)) {
         ls_symbols.abort_self(connection);
     }
@@ -96,8 +96,7 @@ static bool has_lost_sent_rows(void *connection)
  * replicate none of them. */
 static void end_stray_transaction(void *connection)
 {
-    if (connection != NULL && ls_symbols.request_rollback != NULL &&
-        ls_symbols.is_local(connection) &&
+    if (connection != NULL && ls_symbols.is_local(connection) &&
         ls_symbols.test_options(connection, LS_OPTION_NOT_AUTOCOMMIT | LS_OPTION_BEGIN) == 0 &&
         !ls_server_has_binlog() && ls_session_is_in_transaction()) {
         ls_symbols.request_rollback(connection, true);
@@ -112,8 +111,8 @@ static bool may_undo_earlier_rows(void *connection)
 
     return connection != NULL && ls_symbols.test_options(connection, unchecked) == unchecked &&
            ls_server_is_in_transaction() && ls_symbols.is_local(connection) &&
-           ls_symbols.replicates != NULL && ls_symbols.replicates(connection) &&
-           ((ls_symbols.streams != NULL && ls_symbols.streams(connection)) ||
+           ls_symbols.replicates(connection) &&
+           ((ls_symbols.streams(connection)) ||
             !ls_failed_statement_cache_size(connection, &size) || size > 0);
 }
 
@@ -162,7 +161,7 @@ static int roll_back_events(uintptr_t a, uintptr_t b, uintptr_t c)
     void *connection = ls_server_connection();
     bool all = (uint8_t)(ls_series()->has_participants ? b : c) != 0;
 
-    if (all && connection != NULL && ls_symbols.streams != NULL && ls_symbols.streams(connection) &&
+    if (all && connection != NULL && ls_symbols.streams(connection) &&
         ls_symbols.is_local(connection) && logs_rollback(connection)) {
         ls_symbols.abort_self(connection);
     }

@@ -537,15 +537,6 @@ static bool find_layout(void)
     return find_null_flag() && sees_sample();
 }
 
-/* The hook is reported as missing without any of them. */
-static bool has_symbols(void)
-{
-    const struct ls_symbols *s = &ls_symbols;
-
-    return ls_lock_holders_known() && s->is_connected != NULL && s->find_connection != NULL &&
-           s->is_local != NULL && s->report_error != NULL && s->swap_stage != NULL;
-}
-
 bool ls_hook_named_locks(void)
 {
     const struct ls_symbols *s = &ls_symbols;
@@ -560,7 +551,7 @@ bool ls_hook_named_locks(void)
         {s->is_used_lock_table, s->is_used_lock, is_used_lock},
     };
     val_int **slots[FUNCTIONS];
-    bool ok = has_symbols() && ls_server_connection() != NULL;
+    bool ok = ls_lock_holders_known() && ls_server_connection() != NULL;
 
     for (int f = 0; ok && f < FUNCTIONS; f++) {
         const size_t slot = slot_of(places[f].table, places[f].method);

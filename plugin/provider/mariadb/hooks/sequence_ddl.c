@@ -103,9 +103,7 @@ bool ls_hook_sequence_ddl(void)
     void *create = ls_slot_find_exported(s->create_sequence_table, s->execute_create);
     void *alter = ls_slot_find_exported(s->alter_sequence_table, s->execute_alter_sequence);
 
-    if (create == NULL || alter == NULL || s->push_handler == NULL || s->pop_handler == NULL ||
-        s->query == NULL || s->command_kind == NULL || s->is_local == NULL ||
-        s->enter_order == NULL) {
+    if (create == NULL || alter == NULL) {
         return false;
     }
     usual_create = *(ls_server_execute **)create;

@@ -188,9 +188,7 @@ bool ls_hook_sequence_values(void)
     void *next = ls_slot_find_exported(s->nextval_table, s->next_value);
     void *set = ls_slot_find_exported(s->setval_table, s->set_value);
 
-    if (next == NULL || set == NULL || s->current == NULL || s->replicates == NULL ||
-        s->is_local == NULL || s->report_error == NULL || s->status == NULL ||
-        s->kill_level == NULL || !ls_sequence_init()) {
+    if (next == NULL || set == NULL || !ls_sequence_init()) {
         return false;
     }
     usual_next = *(ls_sequence_function **)next;

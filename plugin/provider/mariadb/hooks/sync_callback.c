@@ -25,12 +25,7 @@ static void after_sync(void)
 
 bool ls_hook_sync_callback(void)
 {
-    const struct ls_symbols *s = &ls_symbols;
-
-    if (s->watch_syncs == NULL || s->wait_begin == NULL || s->wait_end == NULL) {
-        return false;
-    }
-    s->watch_syncs(before_sync, after_sync);
+    ls_symbols.watch_syncs(before_sync, after_sync);
     ls_changed_tables_follow_syncs();
     return true;
 }

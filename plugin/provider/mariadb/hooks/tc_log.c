@@ -80,8 +80,7 @@ bool ls_hook_tc_log(void)
     void **makes = ls_slot_find_exported(s->tc_log_table, (ls_slot_function *)s->tc_log_commit);
     void **frees = ls_slot_find_exported(s->tc_log_table, usual);
 
-    if (makes == NULL || frees == NULL || s->count_recoverable == NULL ||
-        s->transaction_id == NULL) {
+    if (makes == NULL || frees == NULL) {
         return false;
     }
     if (ls_server_has_binlog()) {

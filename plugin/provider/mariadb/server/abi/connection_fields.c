@@ -102,22 +102,13 @@ static size_t find_client_flag(const char *connection)
     return format == -1 ? retries_at - ls_series()->client_flag_to_retries : 0;
 }
 
-/* The users of the fields call these too. */
-static bool has_symbols(void)
-{
-    const struct ls_symbols *s = &ls_symbols;
-
-    return ls_patches_have(LS_FOR_SAFETY) && ls_statement_session_init() &&
-           s->transaction_id != NULL && s->transaction_state != NULL && s->test_options != NULL &&
-           s->status != NULL && s->report_error != NULL && s->lock != NULL && s->unlock != NULL;
-}
-
 void ls_connection_fields_find(const void *connection)
 {
     const size_t size = connection != NULL ? ls_server_connection_size(connection) : SIZE_MAX;
     uintptr_t *stand_in = malloc(LS_THD_WORDS_MAX * sizeof(*stand_in));
 
-    if (stand_in != NULL && size <= LS_THD_WORDS_MAX * sizeof(*stand_in) && has_symbols()) {
+    if (stand_in != NULL && size <= LS_THD_WORDS_MAX * sizeof(*stand_in) &&
+        ls_patches_have(LS_FOR_SAFETY) && ls_statement_session_init()) {
         error_at = find_error(connection, stand_in, size);
         retries_at = offset_of(ls_symbols.retries(addressed(stand_in)), stand_in, size);
         insert_id_at = find_insert_id(stand_in, size);
