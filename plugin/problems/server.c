@@ -67,6 +67,22 @@ char *ls_server_missing(const struct ls_facts *f, bool at_risk)
     return chosen;
 }
 
+bool ls_server_has_guarantee(const struct ls_facts *f, const char *guarantee)
+{
+    const unsigned needed = LS_FOR_SAFETY | ls_patch_set_of(guarantee);
+
+    for (const char *at = ls_facts_text(f, "lockstep_server_missing"); *at != '\0';) {
+        const char *end = strstr(at, ENTRY_END);
+
+        if ((ls_patch_set_of(at) & needed) != 0) {
+            return false;
+        }
+        at = end != NULL ? end + strlen(ENTRY_END) : "";
+    }
+    return !ls_patching_list_has(ls_facts_text(f, "lockstep_server_omitted"), guarantee,
+                                 strlen(guarantee));
+}
+
 void ls_problems_of_server(struct ls_problems *p, const struct ls_facts *f)
 {
     char *risks = ls_server_missing(f, true), *others = ls_server_missing(f, false);

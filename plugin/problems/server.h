@@ -13,6 +13,9 @@ void ls_server_row_set(json_t *row, const struct ls_report *report);
  * `at_risk` all others, for free(). NULL: there are none. */
 char *ls_server_missing(const struct ls_facts *f, bool at_risk);
 
+/* Whether the node has the set of patches that gives this guarantee. */
+bool ls_server_has_guarantee(const struct ls_facts *f, const char *guarantee);
+
 /* Adds the problems of the server of the node f. */
 void ls_problems_of_server(struct ls_problems *p, const struct ls_facts *f);
 /* Adds the problems of the server of a member, whose row the node f shows. */

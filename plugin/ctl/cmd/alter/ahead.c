@@ -2,10 +2,12 @@
 #include "plugin/ctl/cmd/alter/ahead.h"
 
 #include "gcomm/options/option_table.h"
+#include "plugin/ctl/cluster/facts.h"
 #include "plugin/ctl/cmd/alter/defaults.h"
 #include "plugin/ctl/cmd/alter/related_tables.h"
 #include "plugin/ctl/cmd/alter/steps.h"
 #include "plugin/ctl/compare/definitions.h"
+#include "plugin/problems/server.h"
 #include "plugin/records/build_rule.h"
 #include "plugin/sql/buildable.h"
 
@@ -63,10 +65,9 @@ static bool origin_allows(struct ls_alter_run *r, const struct ls_alter_table *t
 
 static bool has_guarantee(const struct ls_ctl_node *n, const char *name)
 {
-    LS_AUTO char *entry = ls_ctl_format("%s:", name);
+    const struct ls_facts f = ls_ctl_facts(n);
 
-    return strstr(ls_ctl_status(n, "lockstep_server_missing"), entry) == NULL &&
-           strstr(ls_ctl_status(n, "lockstep_server_omitted"), name) == NULL;
+    return ls_server_has_guarantee(&f, name);
 }
 
 /* Another node's SST does not count, because no commit waits for a donor or a joiner. */

@@ -2,7 +2,9 @@
  * server's start, so each needs a minimum count before it says anything. */
 #include "plugin/ctl/cmd/doctor/checks.h"
 
+#include "plugin/ctl/cluster/facts.h"
 #include "plugin/ctl/cluster/members.h"
+#include "plugin/problems/server.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -27,9 +29,9 @@ static double status_number(const struct ls_ctl_node *n, const char *name)
 
 static bool binlog_forces_sync(const struct ls_ctl_node *n)
 {
-    return ls_doctor_variable_is(n, "log_bin", "ON") &&
-           (strstr(ls_ctl_status(n, "lockstep_server_missing"), "binlog:") != NULL ||
-            strstr(ls_ctl_status(n, "lockstep_server_omitted"), "binlog") != NULL);
+    const struct ls_facts f = ls_ctl_facts(n);
+
+    return ls_doctor_variable_is(n, "log_bin", "ON") && !ls_server_has_guarantee(&f, "binlog");
 }
 
 static void check_double_sync(struct ls_doctor *d, const struct ls_ctl_node *n)

@@ -6,7 +6,7 @@
 #include "plugin/ctl/cmd/test_server/steps.h"
 
 struct ls_lab_check {
-    const char *name;     /* as in lockstep_server_missing */
+    const char *name;     /* of its guarantee, as in plugin/records/patching.h */
     const char *promise;  /* what holds */
     const char *settings; /* further lines for the nodes' option files */
     bool needs_scripts;   /* of an SST by mariabackup */
