@@ -50,8 +50,8 @@ elif action in ("stub", "feign"):
 else:
     old, new = (struct.pack("<I", int(number) << 8) for number in arguments)
     old_text, new_text = (f"{int(n) // 10000}.{int(n) // 100 % 100}.{int(n) % 100}" for n in arguments)
-    if arguments[0][:-2] == arguments[1][:-2] or len(new_text) > len(old_text):
-        new_text = old_text  # the text decides only on the series
+    if (arguments[0][:-2] == arguments[1][:-2] and arguments[1] > arguments[0]) or len(new_text) > len(old_text):
+        new_text = old_text  # the text decides only on the series, and for a node without patches
     ending = b"-MariaDB\0"
     for s in sections:
         if s["type"] == PROGBITS and not s["flags"] & EXECUTABLE:

@@ -29,16 +29,11 @@ reset() {
     replicated=$(status 1 wsrep_replicated)
 }
 
-# wanted STATEMENT OUTCOME FOUND: a node that cannot read the session refuses what depends on its settings (docs/reference/patches.md).
-wanted() {
-    if [[ -n ${UNHELD:-} && $3 = 1180 && $1 =~ (CREATE|ALTER|REPLACE)\ (TABLE|VIEW|INDEX)|DROP\ INDEX ]]; then echo 1180; else echo "$2"; fi
-}
-
 accepted() { # LOCKS STATEMENT
     local there here
     there=$(plain "$1" "$2")
     here=$(outcome 1 "USE d; LOCK TABLES $1; $2")
-    expect_same "accepted with $1: $2" "ok $(wanted "$2" ok "$here") $(contents 1)" "$there $here $(contents 2)"
+    expect_same "accepted with $1: $2" "ok ok $(contents 1)" "$there $here $(contents 2)"
     reset
 }
 rejected() { # LOCKS STATEMENT [ERROR that a server gives only while it replicates]
@@ -46,7 +41,7 @@ rejected() { # LOCKS STATEMENT [ERROR that a server gives only while it replicat
     there=$(plain "$1" "$2")
     here=$(outcome 1 "USE d; LOCK TABLES $1; $2")
     now=$(status 1 wsrep_replicated)
-    expect_same "the same error as without replication, with $1: $2" "$(wanted "$2" "${3:-$there}" "$here")" "$here"
+    expect_same "the same error as without replication, with $1: $2" "${3:-$there}" "$here"
     expect_same "  and equal nodes" "$(contents 1)" "$(contents 2)"
     [ "$now" = "$replicated" ] || [ "$here" = ok ] ||
         expect "  node2 skips it" log_says 2 "Skipping the DDL statement with seqno $(status 1 wsrep_last_committed):"

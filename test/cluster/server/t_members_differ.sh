@@ -10,6 +10,7 @@ must with_plugin
 must lacking_server wsrep_user # so it runs without patches
 NODE_CNF+=$'\n'$(LOCKSTEP_SERVER_PATCHES=no unpatched_settings | grep -v plugin-dir)
 must cluster_prepare 3
+must sed -i /^wsrep-sync-wait/d "$(node_dir 3)/my.cnf" # as join does on such a server
 must node_start 1 --wsrep-new-cluster
 must node_start 2
 must lacking node_start 3
