@@ -311,6 +311,7 @@ enum ls_pending_error {
 #define LS_TABLE_ID_SIZE 6
 #define LS_MAP_EXACT_BITS 1 /* flags of a table map */
 #define LS_MAP_HAS_TRIGGERS 0x4000
+#define LS_PART_HAS_SIZE 1 /* a flag of an LS_EVENT_ROWS_PART */
 #define LS_COLUMNS_MAX 4096
 
 enum {
@@ -342,6 +343,7 @@ enum ls_binlog_event_type {
     LS_EVENT_QUERY_COMPRESSED = 165,
     LS_EVENT_WRITE_ROWS_COMPRESSED = 166,
     LS_EVENT_WRITE_ROWS_V2_COMPRESSED = 169,
+    LS_EVENT_ROWS_PART = 172,
 };
 
 /* The codes of a query event's session variables. */

@@ -181,7 +181,8 @@ static bool has_slots(ls_storage_call *const *binlog, const struct ls_series *se
             return false;
         }
     }
-    return binlog[at->savepoint + LS_TO_SAVEPOINT_RELEASE] == NULL && binlog[at->commit] != NULL &&
+    const bool releases = binlog[at->savepoint + LS_TO_SAVEPOINT_RELEASE] != NULL;
+    return releases == series->binlog_releases_savepoints && binlog[at->commit] != NULL &&
            rollback != NULL && (known == NULL || rollback == known);
 }
 

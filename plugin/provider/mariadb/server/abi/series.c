@@ -196,6 +196,16 @@ enum ls_copy_step ls_series_copy_step(int operation)
     return operation > LS_HA_EXTRA_BEGIN_COPY ? LS_COPY_ENDS : LS_COPY_NO_STEP;
 }
 
+bool ls_series_ends_versions_in_2106(unsigned of_release)
+{
+    return of_release >= 110500 && sizeof(long) == sizeof(long long);
+}
+
+bool ls_series_routines_have_path(unsigned of_release)
+{
+    return of_release >= 120300;
+}
+
 bool ls_series_fixes_utf8(void)
 {
     return release != 0 && release < 100600;

@@ -31,6 +31,7 @@ struct ls_series {
     /* A handlerton begins with a transaction_participant, whose functions take no handlerton. The
      * symbols with the suffix _11 are then in use. */
     bool has_participants;
+    bool binlog_releases_savepoints; /* its handlerton has a savepoint_release */
     struct ls_engine_slots slots;
     size_t engine_to_position; /* the words from a handler's ht to its ref, which dup_ref follows */
     size_t create_table_engine_at; /* the name of its storage engine, in a Sql_cmd_create_table */
@@ -139,6 +140,7 @@ static const struct ls_series ls_series_table[] = {
      .newest_tested = 120303,
      .packager = nullptr,
      .has_participants = true,
+     .binlog_releases_savepoints = true,
      .slots = {.savepoint = 3,
                .commit = 7,
                .rollback = 8,
@@ -200,6 +202,11 @@ enum ls_copy_step ls_series_copy_step(int operation);
 
 /* Whether wsrep_abort_thd() takes the victim's lock itself, as it did before MDEV-29293. */
 bool ls_series_abort_locks_victim(void);
+/* Whether a current row of a system-versioned table ends in 2106 for a server of this release, as
+ * from MariaDB 11.5 on, and not in 2038. */
+bool ls_series_ends_versions_in_2106(unsigned of_release);
+/* Whether mysql.proc has the column path for a server of this release, as from MariaDB 12.3 on. */
+bool ls_series_routines_have_path(unsigned of_release);
 /* Whether utf8 is utf8mb3 in every old_mode, as before MariaDB 10.6. */
 bool ls_series_fixes_utf8(void);
 
