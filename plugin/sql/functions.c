@@ -1,4 +1,4 @@
-/* The functions of MariaDB 10.11 to 11.8. The cluster test sql_functions fails if a server has one
+/* The functions of MariaDB 10.11 to 12.3. The cluster test sql_functions fails if a server has one
  * that is missing here; prevent_functions and alter_defaults check the traits by their effect. */
 #include "plugin/sql/functions.h"
 
@@ -53,6 +53,7 @@ static const struct ls_sql_function functions[] = {
     {"LOCALTIME", LS_FN_TIME | LS_FN_ZONE | LS_FN_KEYWORD | LS_FN_BARE},
     {"LOCALTIMESTAMP", LS_FN_TIME | LS_FN_ZONE | LS_FN_KEYWORD | LS_FN_BARE},
     {"UNIX_TIMESTAMP", LS_FN_TIME},
+    {"TO_DATE", LS_FN_TIME | LS_FN_ZONE | LS_FN_SETTING}, /* today's date fills what is missing */
     {"UTC_DATE", LS_FN_TIME | LS_FN_KEYWORD | LS_FN_BARE},
     {"UTC_TIMESTAMP", LS_FN_TIME | LS_FN_KEYWORD | LS_FN_BARE},
     {"UTC_TIME", LS_FN_TIME | LS_FN_TIME_OF_DAY | LS_FN_KEYWORD | LS_FN_BARE},
@@ -75,6 +76,7 @@ static const struct ls_sql_function functions[] = {
     {"WEEK", LS_FN_SETTING},
     {"AES_DECRYPT", LS_FN_CONTEXT},
     {"AES_ENCRYPT", LS_FN_CONTEXT},
+    {"CURRENT_PATH", LS_FN_CONTEXT | LS_FN_KEYWORD | LS_FN_BARE},
     {"DATABASE", LS_FN_CONTEXT},
     {"KDF", LS_FN_CONTEXT},
     {"PASSWORD", LS_FN_CONTEXT},
@@ -90,24 +92,25 @@ static const char pure[] =
     "avg|benchmark|bin|binary|bit_and|bit_count|bit_length|bit_or|bit_xor|boundary|buffer|cast|"
     "ceil|ceiling|centroid|char|char_length|character_length|charset|chr|coalesce|coercibility|"
     "collation|concat|concat_operator_oracle|concat_ws|contains|conv|convert|convexhull|cos|cot|"
-    "count|crc32|crc32c|crosses|cume_dist|date_add|date_sub|datediff|datetime|dayofmonth|"
-    "dayofweek|dayofyear|decimal|decode|decode_histogram|decode_oracle|degrees|dense_rank|"
-    "dimension|disjoint|double|elt|encode|endpoint|envelope|equals|exp|export_set|exteriorring|"
-    "extract|extractvalue|field|find_in_set|first_value|floor|format_bytes|format_pico_time|"
-    "from_base64|from_days|get_format|glength|greatest|group_concat|hex|hour|if|ifnull|inet6_aton|"
-    "inet6_ntoa|inet_aton|inet_ntoa|insert|instr|interiorringn|intersects|interval|isclosed|"
-    "isempty|isnull|isring|issimple|lag|last_day|last_value|lcase|lead|least|left|length|lengthb|"
-    "ln|locate|log|log10|log2|lower|lpad|lpad_oracle|ltrim|ltrim_oracle|make_set|makedate|max|md5|"
-    "median|microsecond|mid|min|minute|mod|month|name_const|natural_sort_key|nth_value|ntile|"
-    "nullif|numgeometries|numinteriorrings|numpoints|nvl|nvl2|oct|octet_length|old_password|ord|"
-    "overlaps|percent_rank|percentile_cont|percentile_disc|period_add|period_diff|pi|position|pow|"
-    "power|quarter|quote|radians|rank|repeat|replace|replace_oracle|reverse|right|round|rpad|"
-    "rpad_oracle|rtrim|rtrim_oracle|second|sformat|sha|sha1|sha2|sign|sin|sleep|soundex|space|"
-    "sqrt|srid|startpoint|std|stddev|stddev_pop|stddev_samp|strcmp|subdate|substr|substr_oracle|"
-    "substring|substring_index|subtime|sum|tan|time_to_sec|timestamp|timestampdiff|to_base64|"
-    "to_days|to_seconds|touches|trim|trim_oracle|truncate|ucase|uncompress|uncompressed_length|"
-    "unhex|updatexml|upper|var_pop|var_samp|variance|weekday|weekofyear|weight_string|within|x|y|"
-    "year|yearweek";
+    "count|coveredby|crc32|crc32c|crosses|cume_dist|date_add|date_sub|datediff|datetime|"
+    "dayofmonth|dayofweek|dayofyear|decimal|decode|decode_histogram|decode_oracle|degrees|"
+    "dense_rank|dimension|disjoint|double|elt|encode|endpoint|envelope|equals|exp|export_set|"
+    "exteriorring|extract|extractvalue|field|find_in_set|first_value|floor|format_bytes|"
+    "format_pico_time|from_base64|from_days|geohash|get_format|glength|greatest|group_concat|hex|"
+    "hour|if|ifnull|inet6_aton|inet6_ntoa|inet_aton|inet_ntoa|insert|instr|interiorringn|"
+    "intersects|interval|isclosed|isempty|isnull|isring|issimple|isvalid|lag|last_day|last_value|"
+    "latfromgeohash|lcase|lead|least|left|length|lengthb|ln|locate|log|log10|log2|longfromgeohash|"
+    "lower|lpad|lpad_oracle|ltrim|ltrim_oracle|make_set|makedate|max|md5|median|microsecond|mid|"
+    "min|minute|mod|month|months_between|name_const|natural_sort_key|nth_value|ntile|nullif|"
+    "numgeometries|numinteriorrings|numpoints|nvl|nvl2|oct|octet_length|old_password|ord|overlaps|"
+    "percent_rank|percentile_cont|percentile_disc|period_add|period_diff|pi|position|pow|power|"
+    "quarter|quote|radians|rank|repeat|replace|replace_oracle|reverse|right|round|rpad|"
+    "rpad_oracle|rtrim|rtrim_oracle|second|sformat|sha|sha1|sha2|sign|simplify|sin|sleep|soundex|"
+    "space|sqrt|srid|startpoint|std|stddev|stddev_pop|stddev_samp|strcmp|subdate|substr|"
+    "substr_oracle|substring|substring_index|subtime|sum|tan|time_to_sec|timestamp|timestampdiff|"
+    "to_base64|to_days|to_number|to_seconds|touches|trim|trim_oracle|trunc|truncate|ucase|"
+    "uncompress|uncompressed_length|unhex|updatexml|upper|validate|var_pop|var_samp|variance|"
+    "weekday|weekofyear|weight_string|within|x|y|year|yearweek";
 
 /* So do the functions with these prefixes. */
 static const char *const pure_families[] = {

@@ -175,3 +175,18 @@ struct ls_statement ls_statement_of(const char *text, size_t len)
 {
     return ls_statement_parse(&(struct ls_sql_text){text, len, LS_MODE_NO_BACKSLASH_ESCAPES});
 }
+
+void ls_sql_pass_with_clause(struct ls_lexer *verb)
+{
+    struct ls_lexer s = *verb;
+
+    if (!ls_lexer_is(&s, "WITH")) {
+        return;
+    }
+    while (ls_lexer_next(&s) &&
+           !(s.depth == verb->depth && ls_lexer_is(&s, "SELECT|VALUES|FOR|UPDATE|DELETE"))) {
+    }
+    if (ls_lexer_is(&s, "UPDATE|DELETE")) {
+        *verb = s;
+    }
+}

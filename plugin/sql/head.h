@@ -73,4 +73,8 @@ struct ls_statement ls_statement_parse(const struct ls_sql_text *text);
  */
 struct ls_statement ls_statement_of(const char *text, size_t len);
 
+/* Moves from a WITH to the UPDATE or DELETE that its tables serve, as MariaDB 12.3 allows. It stays
+ * at any other statement. */
+void ls_sql_pass_with_clause(struct ls_lexer *verb);
+
 #endif

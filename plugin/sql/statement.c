@@ -178,7 +178,7 @@ bool ls_sql_needs_session(const struct ls_sql_text *text)
     const struct ls_statement st = ls_statement_parse(text);
     const bool is_schedule = st.target == LS_ON_EVENT && ls_lexer_is(&st.body, "ON SCHEDULE");
 
-    if (!is_schedule && !ls_lexer_is(&st.at_verb, "INSERT|REPLACE|UPDATE|DELETE")) {
+    if (!is_schedule && !ls_lexer_is(&st.at_verb, "INSERT|REPLACE|UPDATE|DELETE|WITH")) {
         return false;
     }
     for (struct ls_lexer s = st.body; s.size > 0 && !(is_schedule && ls_lexer_is(&s, "DO"));

@@ -16,7 +16,7 @@ expect "the server lists over 200 functions" test "$(wc -l <<<"$functions")" -gt
 expect_same "the table has them all" "lacks:" \
     "lacks:$(grep -vixf <(listed functions && listed pure && listed pure_families | sed 's/$/.*/') <<<"$functions")"
 expect_same "the server has each that has traits, unless it is too old" "lacks:" \
-    "lacks:$(listed functions | grep -vix -e "$functions" -e "$keywords" -e KDF -e 'UUID_V[47]')"
+    "lacks:$(listed functions | grep -vix -e "$functions" -e "$keywords" -e KDF -e 'UUID_V[47]' -e TO_DATE -e CURRENT_PATH)"
 
 must run 1 "CREATE TABLE a (id INT PRIMARY KEY, sysdate INT, charset TEXT); INSERT INTO a VALUES (1, 2, ''), (3, 4, '');
     CREATE TABLE user (a TEXT) ENGINE=MyISAM; CREATE SEQUENCE s INCREMENT BY 0"

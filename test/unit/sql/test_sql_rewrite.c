@@ -164,6 +164,24 @@ static bool needs_session(const char *text)
     return ls_sql_needs_session(&(struct ls_sql_text){text, strlen(text), 0});
 }
 
+static bool has_verb(const char *text, const char *verb)
+{
+    struct ls_lexer s = ls_statement_of(text, strlen(text)).at_verb;
+
+    ls_sql_pass_with_clause(&s);
+    return ls_lexer_is(&s, verb);
+}
+
+static void test_verb_behind_with(void **state)
+{
+    assert_true(
+        has_verb("WITH c (a) AS (SELECT 1), d AS (SELECT 2) UPDATE t, c SET b = a", "UPDATE"));
+    assert_true(has_verb("WITH c AS (SELECT 1 FOR UPDATE) DELETE FROM t", "DELETE"));
+    assert_true(has_verb("WITH c AS (SELECT 1) SELECT * FROM c FOR UPDATE", "WITH"));
+    assert_true(has_verb("WITH c AS (SELECT 1) (SELECT * FROM c) FOR UPDATE", "WITH"));
+    assert_true(has_verb("INSERT t VALUES (1) ON DUPLICATE KEY UPDATE a = 1", "INSERT"));
+}
+
 static void test_what_needs_the_session(void **state)
 {
     (void)state;
@@ -177,6 +195,8 @@ static void test_what_needs_the_session(void **state)
     assert_true(needs_session("INSERT t VALUES (LOAD_FILE('f'))"));
     assert_true(needs_session("INSERT t VALUES (CURRENT_USER)"));
     assert_true(needs_session("INSERT t VALUES (`rand`())"));
+    assert_true(needs_session("WITH c AS (SELECT UUID() u) UPDATE t, c SET a = u"));
+    assert_false(needs_session("WITH c AS (SELECT 1 u) UPDATE t, c SET a = u"));
     assert_false(needs_session("REPLACE user (a) VALUES (1)"));
     assert_false(needs_session("INSERT IGNORE version (a) VALUES (NOW())"));
     assert_false(needs_session("INSERT next VALUE (`user`(), d.uuid())"));
@@ -215,6 +235,7 @@ int main(void)
         cmocka_unit_test(test_a_default_role_is_quoted),
         cmocka_unit_test(test_a_view_loses_no_clause),
         cmocka_unit_test(test_what_needs_the_session),
+        cmocka_unit_test(test_verb_behind_with),
         cmocka_unit_test(test_utf8_is_spelt_out),
     };
 

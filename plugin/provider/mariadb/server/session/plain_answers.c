@@ -120,6 +120,7 @@ static void answer_autocommit(void)
     const bool is_prepared = ls_lexer_is(&s, "EXECUTE");
 
     s = is_prepared ? at_verb(commit.beginning, &text) : s;
+    ls_sql_pass_with_clause(&s);
     if ((is_prepared && text.len == BEGINNING_SIZE - 1) ||
         ls_replayed_returns_rows(s, ls_lexer_is(&s, "SELECT|WITH"))) {
         (void)ls_server_fail_statement(LS_REPLAYED_NO_RESULT);
