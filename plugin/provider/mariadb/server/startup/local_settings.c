@@ -39,6 +39,22 @@ static enum ls_rc check_filters(const char *lines, struct ls_error *err)
                         name);
 }
 
+/* MariaDB 12.3 starts with both, although its manual excludes that. Its cache then passes a large
+ * transaction's events to InnoDB, where the server does not look for the write-set. */
+static enum ls_rc check_binlog_engine(const char *lines, struct ls_error *err)
+{
+    char engine[NAME_SIZE] = "", log[PATH_MAX] = "";
+
+    if (!ls_start_option_find(lines, "binlog-storage-engine", engine, sizeof(engine)) ||
+        engine[0] == '\0' || !ls_start_option_find(lines, "log-bin", log, sizeof(log)) ||
+        strcmp(log, "OFF") == 0) {
+        return LS_OK;
+    }
+    return ls_error_set(err, LS_E_INVAL,
+                        "binlog_storage_engine would keep rows on this node, because MariaDB "
+                        "cannot replicate from a binary log in InnoDB to a cluster. Remove it");
+}
+
 /* It quotes only the first word, because the rest may hold a password. */
 static enum ls_rc check_script(const char *option, const struct ls_sql_text *text,
                                bool allows_programs, const char *advice, struct ls_error *err)
@@ -114,6 +130,7 @@ enum ls_rc ls_local_settings_check(struct ls_error *err)
         ls_edit_append(&lines, parts[i], strlen(parts[i]));
     }
     enum ls_rc rc = check_filters(lines.text, err);
+    rc = rc == LS_OK ? check_binlog_engine(lines.text, err) : rc;
     rc = rc == LS_OK ? check_file(lines.text, err) : rc;
     rc = rc == LS_OK ? check_login(lines.text, err) : rc;
     if (rc == LS_OK && ls_symbols.binlog_filter != NULL && ls_symbols.filters_no_db != NULL &&
