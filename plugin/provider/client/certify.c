@@ -11,6 +11,7 @@
 #include "plugin/provider/client/row_keys.h"
 #include "plugin/provider/client/submit.h"
 #include "plugin/provider/client/taken_back.h"
+#include "plugin/provider/client/whole_rows.h"
 #include "plugin/provider/client/writes.h"
 #include "plugin/provider/ddl/origin/replace.h"
 #include "plugin/provider/ddl/origin/table_fence.h"
@@ -300,6 +301,9 @@ static void tell(struct ls_provider *p, const struct ls_trx *trx, uint32_t flags
 /* Reads the events, judges them, and adds the keys. WSREP_OK: the write-set is complete. */
 static wsrep_status_t build(struct ls_provider *p, struct ls_trx *trx, uint32_t *flags)
 {
+    if (trx->append_rc == LS_OK) {
+        trx->append_rc = ls_whole_rows_join(trx);
+    }
     struct ls_writes writes = ls_writes_read(p, trx, *flags);
 
     writes.objections.may_miss_conflict |= ls_locking_reads_are_overtaken(trx, *flags);
