@@ -3,14 +3,17 @@
 #include "plugin/binlog/first_event.h"
 #include "plugin/binlog/merge.h"
 #include "plugin/binlog/row_changes.h"
+#include "plugin/binlog/split_rows.h"
 #include "plugin/binlog/statement_time.h"
 #include "plugin/binlog/table_writes.h"
 #include "plugin/binlog/values.h"
+#include "plugin/binlog/version_ends.h"
 #include "plugin/ctl/cli/moment.h"
 #include "plugin/ctl/schema/sql_words.h"
 #include "plugin/records/change_rule.h"
 #include "plugin/sql/ddl_effect.h"
 #include "wsrep/base/assert.h"
+#include "wsrep/os/spill.h"
 
 #include <stdlib.h>
 
@@ -89,6 +92,26 @@ static bool count_bytes(void *total, struct ls_piece bytes)
     return true;
 }
 
+static int first_column(void *ctx, const struct ls_piece names[2])
+{
+    return 0;
+}
+
+/* A copy for another series is a series of whole events, and so is a joined event. */
+static void check_series(struct ls_piece events)
+{
+    struct ls_split_rows split;
+    size_t size = 0, joined = 0;
+    void *copy = ls_version_ends_set(events, LS_ENDS_IN_2106, first_column, NULL, &size);
+
+    LS_ASSERT(copy == NULL || ls_events_are_whole(copy, size));
+    ls_spill_free(copy);
+    if (ls_split_rows_find(events, 0, &split)) {
+        LS_ASSERT(ls_split_rows_join(events, &split, count_bytes, &joined));
+        LS_ASSERT(joined == split.joined_size && joined < split.size);
+    }
+}
+
 /* What was merged is itself a series of whole statements. */
 static void check_merge(struct ls_piece events)
 {
@@ -126,6 +149,7 @@ static void check_events(const uint8_t *data, size_t size)
         LS_ASSERT(ls_statement_times_insert(inputs[i], &time, 1, count_bytes, &total));
         LS_ASSERT(total >= inputs[i].len);
         free(ls_first_events_add(inputs[i], &rules, &total));
+        check_series(inputs[i]);
         check_merge(inputs[i]);
     }
     free(events);

@@ -155,6 +155,7 @@ ls_test(test_init_script SOURCES sql/test_init_script.c LINK ls_sql PkgConfig::C
 ls_test(test_settings SOURCES provider/test_settings.c LINK ls_provider PkgConfig::CMOCKA)
 ls_test(test_sql_rewrite SOURCES sql/test_sql_rewrite.c LINK ls_provider PkgConfig::CMOCKA)
 ls_test(test_events SOURCES provider/test_events.c LINK ls_provider PkgConfig::CMOCKA)
+ls_test(test_series_events SOURCES provider/test_series_events.c LINK ls_provider PkgConfig::CMOCKA)
 ls_test(test_symbols SOURCES provider/test_symbols.c LINK ls_provider PkgConfig::CMOCKA)
 target_link_options(test_symbols PRIVATE -Wl,--export-dynamic-symbol=read_only)
 # The search for the version reads a whole segment of the program, with the gaps that ASan puts between constants.

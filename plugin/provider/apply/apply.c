@@ -28,8 +28,10 @@
 #include "plugin/provider/mariadb/server/applier/applier_limits.h"
 #include "plugin/provider/mariadb/server/applier/apply_failure.h"
 #include "plugin/provider/mariadb/server/applier/cascade_tables.h"
+#include "plugin/provider/mariadb/server/applier/current_versions.h"
 #include "plugin/provider/mariadb/server/applier/long_annotations.h"
 #include "plugin/provider/mariadb/server/applier/origin_settings.h"
+#include "plugin/provider/mariadb/server/applier/routine_table.h"
 #include "plugin/provider/mariadb/server/durability/innodb.h"
 #include "plugin/provider/mariadb/server/session/session.h"
 #include "plugin/provider/mariadb/server/session/variables.h"
@@ -159,8 +161,9 @@ bool ls_apply_present(struct ls_provider *p, void *recv_ctx, const wsrep_ws_hand
     bool adopted = adopt_strict_mode(p, flags);
     wsrep_buf_t events = *data;
     void *rewritten = ls_cascade_tables_rewrite(flags, &events);
-    void *unlimited = NULL, *shortened = NULL, *adapted = NULL;
+    void *unlimited = NULL, *shortened = NULL, *adapted = NULL, *versioned = NULL;
     if ((flags & LS_WS_ISOLATION) == 0) {
+        versioned = ls_current_versions_adapt(&events);
         ls_exempt_rows();
         const wsrep_buf_t sent = events;
         adapted = ls_origin_settings_apply(flags, &events);
@@ -168,6 +171,7 @@ bool ls_apply_present(struct ls_provider *p, void *recv_ctx, const wsrep_ws_hand
         unlimited = ls_ws_is_fragment(flags) ? ls_applier_limits_lift_in_fragment(&events) : NULL;
         shortened = ls_long_annotations_cut(&events);
     } else {
+        ls_routine_table_complete();
         adapted = ls_origin_settings_apply(flags, &events);
     }
     bool ok =
@@ -179,6 +183,7 @@ bool ls_apply_present(struct ls_provider *p, void *recv_ctx, const wsrep_ws_hand
     ls_spill_free(unlimited);
     ls_spill_free(adapted);
     ls_variables_restore();
+    ls_spill_free(versioned);
     ls_spill_free(rewritten);
     if (adopted) {
         ls_innodb_set_strict(&p->innodb, (flags & LS_WS_STRICT_ON) == 0);

@@ -16,6 +16,7 @@
 #include "plugin/provider/transparent/client/unshared.h"
 
 #include "certification/keys/row_key.h"
+#include "plugin/binlog/version_ends.h"
 #include "wsrep/base/logger.h"
 #include "wsrep/os/clock.h"
 
@@ -99,6 +100,24 @@ static void note_write(struct ls_trx *trx, const struct ls_table_traits *traits)
     }
 }
 
+/* The key of a current version has its row_end. An older server also gives it the newer one, so
+ * that writes to that row conflict across an upgrade. */
+static enum ls_rc add_in_both_series(struct ls_ws_builder *b, const struct ls_row_key *key)
+{
+    const struct ls_piece row = key->parts[ROW];
+    const size_t at = ls_version_end_find(row, LS_ENDS_IN_2038);
+    const enum ls_rc rc = ls_row_key_add(b, key);
+    struct ls_row_key newer = *key;
+    uint8_t bytes[LS_ROW_KEY_MAX];
+
+    if (rc != LS_OK || at == row.len || row.len > sizeof(bytes)) {
+        return rc;
+    }
+    newer.parts[ROW].data = memcpy(bytes, row.data, row.len);
+    bytes[at] = LS_ENDS_IN_2106;
+    return ls_row_key_add(b, &newer);
+}
+
 static enum ls_rc add_row(struct ls_provider *p, struct ls_trx *trx, struct ls_row_key *key,
                           bool *is_refused)
 {
@@ -125,8 +144,11 @@ static enum ls_rc add_row(struct ls_provider *p, struct ls_trx *trx, struct ls_r
         trx->rows.has_secondary_reference = true;
         traits.links = ls_foreign_keys_of_latched(traits.name);
     }
-    return ls_row_key_names_row(key, &traits) ? ls_row_key_add(trx->builder, key)
-                                              : ls_row_key_add_table(trx->builder, key);
+    if (!ls_row_key_names_row(key, &traits)) {
+        return ls_row_key_add_table(trx->builder, key);
+    }
+    return is_versioned_by_time(&traits) ? add_in_both_series(trx->builder, key)
+                                         : ls_row_key_add(trx->builder, key);
 }
 
 enum ls_rc ls_row_keys_add(struct ls_provider *p, struct ls_trx *trx, const wsrep_key_t *key,

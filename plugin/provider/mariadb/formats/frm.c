@@ -27,6 +27,7 @@
 #define CHOICES_AT 39 /* two bits for each table option */
 #define SEQUENCE_BITS 0x30
 #define SEQUENCE_YES 0x20
+#define RELEASE_AT 51
 #define PARTITIONS_ENGINE_AT 61
 #define FORM_COLUMNS_AT 258
 #define FORM_NAMES_SIZE_AT 268
@@ -576,6 +577,8 @@ bool ls_frm_parse(const void *bytes, size_t size, unsigned index_number, struct 
     }
     struct ls_reader option = ls_reader_init(header + AVERAGE_ROW_LENGTH_AT, sizeof(uint32_t));
     out->average_row_length = ls_get_u32(&option);
+    struct ls_reader release = ls_reader_init(header + RELEASE_AT, sizeof(uint32_t));
+    out->release = ls_get_u32(&release);
     out->row_end = columns.row_end;
     note_automatic(&columns, out);
     out->has_history_by_size =

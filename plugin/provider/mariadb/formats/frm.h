@@ -29,6 +29,7 @@ struct ls_frm {
     uint64_t stamped;            /* the set of TIMESTAMP columns with DEFAULT NOW() or ON UPDATE */
     uint64_t restamped;          /* those of them with ON UPDATE */
     uint32_t average_row_length; /* the table option */
+    uint32_t release;            /* of the server that has written the file, such as 101119 */
     unsigned index_count;
     unsigned virtual_indexes; /* those on a virtual column, or USING HASH */
     uint64_t indexed;         /* the set of stored columns that an index has (links.h) */

@@ -2,10 +2,12 @@
 #include "plugin/provider/mariadb/server/checks/applier_faults.h"
 
 #include "plugin/provider/mariadb/server/abi/series.h"
+#include "plugin/provider/mariadb/server/applier/current_versions.h"
 #include "plugin/provider/mariadb/server/schema/frm_file.h"
 #include "plugin/provider/mariadb/server/session/session.h"
 
 #include "plugin/binlog/row_changes.h"
+#include "plugin/binlog/version_ends.h"
 
 #include <string.h>
 
@@ -41,19 +43,9 @@ static bool misses_row(const struct ls_table_traits *table, const struct ls_row_
            ls_table_has(table, LS_TRAIT_SPATIAL) && !ls_table_has(table, LS_TRAIT_PRIMARY_KEY);
 }
 
-/* Whether the end of a version is the highest TIMESTAMP(6), of 31 or of 32 bits. */
-static bool is_current(const struct ls_piece *end)
-{
-    static const uint8_t rest[] = {0xff, 0xff, 0xff, 0x0f, 0x42, 0x3f};
-    const uint8_t *bytes = end->data;
-
-    return end->len == 1 + sizeof(rest) && (bytes[0] & 0x7f) == 0x7f &&
-           memcmp(bytes + 1, rest, sizeof(rest)) == 0;
-}
-
 static void note_old_version(void *found, const struct ls_piece *end)
 {
-    *(bool *)found |= end != NULL && !is_current(end);
+    *(bool *)found |= end != NULL && !ls_version_end_is_current(*end);
 }
 
 /* Under NOBLOB, the old version of an updated row is inserted without the blobs that have stayed.
@@ -152,6 +144,11 @@ const char *ls_applier_fault(const struct ls_table_traits *table, const struct l
         return "Rolled back, and no node has changed. The other nodes cannot find the rows of a "
                "table that has a SPATIAL index and no primary key. Add a primary key, and repeat "
                "the transaction";
+    }
+    if (ls_current_versions_are_outdated(table, (struct ls_piece[]){e->schema, e->table})) {
+        return "Rolled back, and no node has changed. This server does not see the rows that a "
+               "system-versioned table had before the upgrade of MariaDB. Run mariadb-upgrade on "
+               "this node, and repeat the transaction";
     }
     if (corrupts_index(table, e)) {
         return "Rolled back, and no node has changed. With this binlog_row_image, an update could "
