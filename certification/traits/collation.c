@@ -1,4 +1,4 @@
-/* The collations of MariaDB 10.11 and 11.8, as ranges of their numbers. */
+/* The collations of MariaDB 10.11 to 12.3, as ranges of their numbers. */
 #include "certification/traits/collation.h"
 
 #include <stddef.h>

@@ -1,4 +1,4 @@
-/* Follows wsrep_sst_mariabackup and wsrep_sst_rsync of MariaDB 10.11 and 11.8: see script.h. */
+/* Follows wsrep_sst_mariabackup and wsrep_sst_rsync of MariaDB 10.11 to 12.3: see script.h. */
 #include "sst/transport/script.h"
 
 #include "wsrep/base/alloc.h"

@@ -5,6 +5,7 @@
 #include "plugin/ctl/host/tested_servers.h"
 #include "plugin/problems/server.h"
 #include "plugin/records/patching.h"
+#include "plugin/records/tested_series.h"
 
 #include <ctype.h>
 #include <string.h>
@@ -67,8 +68,9 @@ static void check_unknown_build(struct ls_doctor *d, const struct ls_ctl_node *n
 
 static void check_missing(struct ls_doctor *d, const struct ls_ctl_node *n)
 {
-    const char *fix = "Use a stock MariaDB 10.11 or 11.8 in its current release, or see what holds "
-                      "with `lockstepctl test-server`.";
+    const char *fix =
+        "Use a stock MariaDB " LS_SERIES_NAMES " in its current release, or see what holds "
+        "with `lockstepctl test-server`.";
     const struct ls_facts f = ls_ctl_facts(n);
     LS_AUTO char *risks = ls_server_missing(&f, true);
     LS_AUTO char *others = ls_server_missing(&f, false);

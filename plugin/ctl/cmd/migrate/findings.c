@@ -20,6 +20,7 @@
 #include "plugin/ctl/schema/columns.h"
 #include "plugin/problems/backup.h"
 #include "plugin/records/needed_settings.h"
+#include "plugin/records/tested_series.h"
 #include "plugin/sql/init_script.h"
 #include "sst/state/fence.h"
 
@@ -254,7 +255,7 @@ static void check_to_lockstep(struct report *r, const struct ls_ctl_node *first)
     }
     if (ls_unpatched_is_likely(version, NULL)) {
         add(r, WARNING,
-            "Lockstep is tested with MariaDB 10.11 and 11.8, not with %s. It does not patch a "
+            "Lockstep is tested with MariaDB " LS_SERIES_NAMES ", not with %s. It does not patch a "
             "server of another series, which then refuses more, such as streaming. Run "
             "'lockstepctl test-server' on each host as root first: it checks that server, and "
             "admits the patches that work",

@@ -1,6 +1,9 @@
 /* The checks in which nodes crash, join or change their role. */
 #include "plugin/ctl/cmd/test_server/checks.h"
 
+#include "plugin/ctl/cli/server_version.h"
+#include "plugin/records/tested_series.h"
+
 #include <mysqld_error.h>
 #include <stdlib.h>
 #include <string.h>
@@ -277,7 +280,7 @@ void ls_lab_check_single_sync(struct ls_lab *l)
 {
     struct ls_lab_wait w = {.verdict = LS_LAB_FAILS, .why = "InnoDB syncs each commit"};
     struct ls_lab_session *s = ls_lab_open(l, 1), *other = ls_lab_open(l, 2);
-    bool known = strcmp(ls_lab_do(s, "SELECT @@version RLIKE '^(10.11|11.8)[.]'"), "1") == 0;
+    bool known = ls_series_is_tested(ls_server_series_number(ls_lab_do(s, "SELECT @@version")));
 
     ls_lab_do(s, "CREATE TABLE t (id SERIAL)\nCREATE TABLE counted (id SERIAL)");
     while (known && applier_syncs(s, other) && ls_lab_waits(l, &w)) {

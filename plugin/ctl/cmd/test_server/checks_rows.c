@@ -1,6 +1,9 @@
 /* The checks of transactions and their locks. */
 #include "plugin/ctl/cmd/test_server/checks.h"
 
+#include "plugin/ctl/cli/server_version.h"
+#include "plugin/records/tested_series.h"
+
 #include <inttypes.h>
 #include <mysqld_error.h>
 #include <stdlib.h>
@@ -239,7 +242,7 @@ void ls_lab_check_row_search(struct ls_lab *l)
     "(SELECT VARIABLE_VALUE + 0 FROM information_schema.GLOBAL_STATUS WHERE VARIABLE_NAME = "      \
     "'HANDLER_READ_RND_NEXT')"
     struct ls_lab_session *s = ls_lab_open(l, 1), *other = ls_lab_open(l, 2);
-    bool known = strcmp(ls_lab_do(s, "SELECT @@version RLIKE '^(10.11|11.8)[.]'"), "1") == 0;
+    bool known = ls_series_is_tested(ls_server_series_number(ls_lab_do(s, "SELECT @@version")));
 
     ls_lab_do(s, "CREATE TABLE t (a INT)\nINSERT INTO t SELECT seq DIV 2 FROM seq_1_to_1000");
     ls_lab_do(other, "SET @before = " ROWS_READ);

@@ -316,8 +316,8 @@ const struct ls_ctl_command ls_ctl_test_server_command = {
         "with an unknown build, a run as root notes it in `/etc/mysql/lockstep-checked-builds`. "
         "From their next start, this host's nodes then work around a fault in its redo log.\n\n"
         "The check `unpatched` runs the nodes as with `server.patches=no`, the default on other "
-        "series than 10.11 and 11.8. There the command admits each set of patches whose guarantees "
-        "all hold, in that directory's `BUILD.admitted`.\n\n"
+        "series than 10.11, 11.4, 11.8 and 12.3. There the command admits each set of patches "
+        "whose guarantees all hold, in that directory's `BUILD.admitted`.\n\n"
         "It exits with 1 if a guarantee fails or no cluster starts, and otherwise with 3 if one "
         "could not be tested. On another series, `unpatched` suffices for 0.",
     .options = options,
