@@ -165,7 +165,7 @@ installed_plugins() {
 unpatched_settings() {
     local mode=${LOCKSTEP_SERVER_PATCHES:-auto}
     [[ ! $NODE_OPTIONS =~ server\.patches=(yes|no) ]] || mode=${BASH_REMATCH[1]}
-    [[ $mode != auto || $(mariadbd --version) =~ Ver\ (10\.11|11\.8)\. ]] || mode=no
+    [[ $mode != auto || $(mariadbd --version) =~ Ver\ (10\.11|11\.4|11\.8|12\.3)\. ]] || mode=no
     [[ $mode != no ]] || echo "plugin-dir=$(installed_plugins)"
     [[ $mode != no || -n ${LS_NO_BINLOG:-} ]] || sed '/^#/d; s/_/-/g' "$LS_ROOT/scripts/lib/unpatched.cnf"
 }

@@ -1,0 +1,38 @@
+# What MariaDB 12.3 has added works across the nodes: split row events, DML behind WITH, triggers with several events, a change of
+# the session's account, and appliers that try again.
+# shellcheck shell=bash source=test/cluster/lib.sh
+. "$(dirname "$0")/lib.sh"
+# shellcheck source=test/cluster/ctl.sh
+. "$(dirname "$0")/ctl.sh"
+test_begin
+[[ $(mariadbd --no-defaults --help --verbose 2>/dev/null) = *binlog-row-event-fragment-threshold* ]] || test_skip "it needs MariaDB 12.3"
+NODE_CNF+=$'\nbinlog-row-event-fragment-threshold=1024\nwsrep-applier-retry-count=2'
+must cluster_start 2
+must sql 1 "CREATE DATABASE t; USE t; CREATE TABLE big (id INT PRIMARY KEY, b LONGBLOB); CREATE TABLE seen (id SERIAL, what TEXT);
+    CREATE TABLE day (id INT PRIMARY KEY, b BLOB, at TIMESTAMP, d DATE AS (DATE(at)) VIRTUAL, KEY (d));
+    CREATE TRIGGER both_kinds AFTER INSERT OR UPDATE ON big FOR EACH ROW INSERT INTO seen (what) VALUES (IF(INSERTING, 'new', 'changed'));
+    CREATE USER other@localhost; GRANT ALL ON t.* TO other@localhost"
+
+from=$(status 1 wsrep_last_committed)
+must sql 1 "USE t; BEGIN; INSERT INTO big VALUES (1, REPEAT('a', 100000)), (2, REPEAT('b', 5000)); UPDATE big SET b = CONCAT(b, 'c');
+    INSERT INTO day (id, b, at) VALUES (1, REPEAT('d', 9000), '2020-01-01 12:00'); COMMIT"
+expect "rows above the threshold reach the other node, and a trigger with two events runs once" tables_equal "1 2" t.big t.seen t.day
+expect "  the log shows them as rows" ctl_exits 0 1 log show $((from + 1))
+expect "  with their values" ctl_said aaaaaaaa
+if [ "${PATCHES:-}" != no ]; then
+    must sql 1 "SET wsrep_trx_fragment_size = 4000; INSERT INTO t.big SELECT seq, REPEAT('e', 3000) FROM t.seq_10_to_20"
+    expect "  so do those of a stream" tables_equal "1 2" t.big t.seen
+fi
+
+must sql 1 "USE t; WITH c AS (SELECT 1 AS id) UPDATE big JOIN c USING (id) SET b = UUID();
+    WITH c AS (SELECT 2 AS id) DELETE FROM big WHERE id IN (SELECT id FROM c)"
+expect "UPDATE and DELETE behind WITH are replicated" tables_equal "1 2" t.big t.seen
+
+must session_open a 1
+expect_same "a session takes a named lock" 1 "$(session a "SELECT GET_LOCK('mine', 5)")"
+expect_silent "it changes its account" session a "SET SESSION AUTHORIZATION other@localhost"
+expect_same "  which frees the lock on the other node" 1 "$(sql 2 "SELECT GET_LOCK('mine', 10)")"
+expect_silent "it writes as that account" session a "INSERT INTO t.big VALUES (3, CURRENT_USER); CREATE VIEW t.v AS SELECT 1"
+expect_same "  and the other node has both" $'other@localhost\tother@localhost' "$(sql 2 "SET wsrep_sync_wait = 15;
+    SELECT b, (SELECT DEFINER FROM information_schema.VIEWS WHERE TABLE_NAME = 'v') FROM t.big WHERE id = 3")"
+expect "the cluster is healthy" eventually ctl_exits 0 1 status
