@@ -81,7 +81,7 @@ static bool check_fill(struct ls_alter_run *r, const struct ls_alter_plan *p,
     if (!ls_alter_number(r, &triggers, "look for triggers",
                          "SELECT COUNT(*) AS n FROM information_schema.TRIGGERS WHERE "
                          "EVENT_OBJECT_SCHEMA = '%s' AND EVENT_OBJECT_TABLE = '%s' AND "
-                         "EVENT_MANIPULATION = 'UPDATE'",
+                         "FIND_IN_SET('UPDATE', EVENT_MANIPULATION)",
                          r->db, r->table)) {
         return false;
     }
