@@ -29,7 +29,9 @@
     "(" ACCESS " | IF(" ACCESS " & " SUPER ", " IN_SUPER " + 0, 0)) & 0x7FFFFFFFFF"
 
 /* These plugins salt a password, on each node by itself. */
-#define SALTED "JSON_SEARCH(Priv, 'one', 'parsec') OR JSON_SEARCH(Priv, 'one', 'caching_sha2%')"
+#define SALTED                                                                                     \
+    "COALESCE(JSON_SEARCH(Priv, 'one', 'parsec'), JSON_SEARCH(Priv, 'one', 'caching_sha2%')) IS "  \
+    "NOT NULL"
 
 /* clang-format off */
 static const char *const queries[LS_OBJECT_KINDS][QUERIES_MAX] = {
