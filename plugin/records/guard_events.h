@@ -36,4 +36,19 @@ typedef const struct lockstep_guard *(*lockstep_guard_fn)(void);
 
 __attribute__((visibility("default"))) const struct lockstep_guard *lockstep_guard_v1(void);
 
+#define LOCKSTEP_GUARD_TEXT_SYMBOL "lockstep_guard_text_v1"
+
+enum lockstep_text_event {
+    LOCKSTEP_TEXT_QUERY = 0,   /* or a statement of a stored program */
+    LOCKSTEP_TEXT_PREPARE = 1, /* outside a stored program, a statement was prepared */
+    LOCKSTEP_TEXT_EXECUTE = 2, /* or a prepared one begins */
+};
+
+/* Follows `begins`, and says what the text is. */
+typedef void (*lockstep_guard_text_fn)(enum lockstep_text_event event, const char *text,
+                                       size_t len);
+
+__attribute__((visibility("default"))) void lockstep_guard_text_v1(enum lockstep_text_event event,
+                                                                   const char *text, size_t len);
+
 #endif

@@ -1,13 +1,18 @@
 /* See charsets.h. */
 #include "plugin/sql/charsets.h"
 
+#include "plugin/sql/head.h"
+
 #include "wsrep/base/assert.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
 
 #define UTF8 "utf8"
+#define MARK_MB3 "/* lockstep: utf8 is utf8mb3 */ "
+#define MARK_MB4 "/* lockstep: utf8 is utf8mb4 */ "
 
 enum place {
     PLACE_NONE,
@@ -53,6 +58,67 @@ void ls_charsets_spell_utf8(struct ls_edit *c, struct ls_lexer s, const char *me
             ls_edit_replace(c, name.at, len, meaning);
         }
     }
+}
+
+bool ls_charsets_name_utf8(const struct ls_sql_text *text)
+{
+    struct ls_edit c = {.upto = text->at};
+
+    ls_charsets_spell_utf8(&c, ls_lexer_begin(text), "");
+    const bool has_any = c.text != NULL;
+    free(c.text);
+    return has_any;
+}
+
+bool ls_charsets_need_mark(const struct ls_sql_text *text)
+{
+    const struct ls_statement st = ls_statement_parse(text);
+
+    return (st.verb == LS_VERB_CREATE || st.verb == LS_VERB_ALTER) &&
+           ls_lexer_is(&st.at_target, "VIEW|TRIGGER|PROCEDURE|FUNCTION|PACKAGE|EVENT|SEQUENCE") &&
+           ls_charsets_name_utf8(text);
+}
+
+static void append(struct ls_edit *c, const char *more)
+{
+    ls_edit_append(c, more, strlen(more));
+}
+
+char *ls_charsets_add_mark(const struct ls_sql_text *text, bool is_mb4, size_t *len)
+{
+    struct ls_edit c = {.upto = text->at};
+
+    append(&c, is_mb4 ? MARK_MB4 : MARK_MB3);
+    return ls_edit_finish(&c, text->at + text->len, len);
+}
+
+/* An applier's SET STATEMENT may stand before it, and a client's comment behind it. */
+bool ls_charsets_read_mark(const struct ls_sql_text *text, bool *is_mb4)
+{
+    const size_t len = (size_t)(ls_statement_parse(text).at_verb.at - text->at);
+    const char *mb3 = memmem(text->at, len, MARK_MB3, strlen(MARK_MB3));
+    const char *mb4 = memmem(text->at, len, MARK_MB4, strlen(MARK_MB4));
+
+    *is_mb4 = mb4 != NULL && (mb3 == NULL || mb4 < mb3);
+    return mb3 != NULL || mb4 != NULL;
+}
+
+/* The server takes the bytes of a binary string as they are. */
+char *ls_charsets_wrap(const struct ls_sql_text *text, bool is_mb4, size_t *len)
+{
+    struct ls_edit c = {};
+
+    append(&c, is_mb4 ? "SET STATEMENT old_mode=0" : "SET STATEMENT old_mode='UTF8_IS_UTF8MB3'");
+    append(&c, " FOR EXECUTE IMMEDIATE X'");
+    for (size_t i = 0; i < text->len; i++) {
+        char digits[3];
+
+        snprintf(digits, sizeof(digits), "%02x", (unsigned char)text->at[i]);
+        append(&c, digits);
+    }
+    append(&c, "'");
+    *len = c.len;
+    return c.text;
 }
 
 bool ls_charsets_may_default(const struct ls_sql_text *text)

@@ -170,6 +170,25 @@ bool ls_command_names_own_account(const struct ls_sql_text *text)
     return ls_sql_is_on_accounts(text) && ls_lexer_seek(&s, "CURRENT_USER|CURRENT_ROLE");
 }
 
+bool ls_command_may_choose_plugin(const struct ls_statement *st)
+{
+    return st->verb == LS_VERB_GRANT || ls_lexer_is(&st->at_verb, "SET PASSWORD") ||
+           (st->target == LS_ON_USER && (st->verb == LS_VERB_CREATE || st->verb == LS_VERB_ALTER));
+}
+
+/* The server allows no subquery in SET STATEMENT, and no expression as a password. */
+bool ls_command_only_sets_passwords(const struct ls_statement *st)
+{
+    struct ls_lexer s = st->at_verb;
+
+    do {
+        if (!ls_lexer_skip(&s, "SET PASSWORD|, PASSWORD")) {
+            return false;
+        }
+    } while (ls_lexer_seek_outer(&s, ","));
+    return true;
+}
+
 bool ls_command_sets_own_password(const struct ls_statement *st)
 {
     return ls_lexer_is(&st->at_verb, "SET PASSWORD =|SET PASSWORD :");

@@ -31,6 +31,10 @@ bool ls_command_changes_parsing(const struct ls_statement *st);
 
 /* Whether it is an account statement with CURRENT_USER or CURRENT_ROLE. */
 bool ls_command_names_own_account(const struct ls_sql_text *text);
+/* Whether it may give an account the authentication plugin that old_passwords chooses. */
+bool ls_command_may_choose_plugin(const struct ls_statement *st);
+/* Whether it is SET PASSWORD without other assignments or a subquery, and so opens no table. */
+bool ls_command_only_sets_passwords(const struct ls_statement *st);
 /* Whether it is SET PASSWORD without FOR. */
 bool ls_command_sets_own_password(const struct ls_statement *st);
 

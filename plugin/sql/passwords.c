@@ -172,17 +172,22 @@ static bool cannot_be_hash(const struct ls_password_text *text)
            strcmp(text->at, "invalid") != 0;
 }
 
-/* Stays at the token. NULL: it may be a hash, or is no string. */
-static struct ls_password *take_misplaced(struct scan *s, enum ls_password_form form)
+/* Stays at the token. NULL: it is no string, or an empty one. */
+static struct ls_password *take_hash(struct scan *s, enum ls_password_form form,
+                                     enum ls_password_form if_misplaced)
 {
     if (!is_password(&s->at)) {
         return NULL;
     }
-    const struct ls_password_text text = value_of(s, &s->at);
-    const bool is_misplaced = cannot_be_hash(&text);
+    struct ls_password *added = add(s, form, &s->at, &s->at);
 
-    free(text.at);
-    return is_misplaced ? add(s, form, &s->at, &s->at) : NULL;
+    added->form = cannot_be_hash(&added->clear) ? if_misplaced : form;
+    return added;
+}
+
+static struct ls_password_span span_of(const struct scan *s, const struct ls_lexer *token)
+{
+    return (struct ls_password_span){(size_t)(token->at - s->masked), token->size};
 }
 
 /* ---- statements ---- */
@@ -196,15 +201,35 @@ static void take_plugins(struct scan *s)
         if (ls_lexer_skip(&s->at, "USING|AS")) {
             struct ls_password *added = take_call(s, LS_PASSWORD_VIA);
 
-            added = added != NULL ? added : take_misplaced(s, LS_PASSWORD_MISPLACED);
+            added = added != NULL ? added : take_hash(s, LS_PASSWORD_HASH, LS_PASSWORD_MISPLACED);
             if (added != NULL) {
                 added->plugin = value_of(s, &plugin);
+                added->name = span_of(s, &plugin);
             }
             if (!ls_lexer_skip(&s->at, "PASSWORD ( ? )")) {
                 ls_lexer_next(&s->at);
             }
         }
     } while (ls_lexer_skip(&s->at, "OR"));
+}
+
+/* The cursor is at BY. */
+static void take_by(struct scan *s)
+{
+    const struct ls_lexer by = s->at, keyword = ls_lexer_peek(&by);
+    const bool has_keyword = ls_lexer_is(&keyword, "PASSWORD");
+    struct ls_password *added = NULL;
+
+    s->at = has_keyword ? ls_lexer_peek(&keyword) : keyword;
+    if (has_keyword) {
+        added = take_hash(s, LS_PASSWORD_HASH, LS_PASSWORD_MISPLACED);
+    } else if (is_password(&s->at)) {
+        added = add(s, LS_PASSWORD_BY, &s->at, &s->at);
+    }
+    if (added != NULL) {
+        added->by = span_of(s, &by);
+        added->keyword = has_keyword ? span_of(s, &keyword) : (struct ls_password_span){};
+    }
 }
 
 static void take_accounts(struct scan *s)
@@ -217,12 +242,13 @@ static void take_accounts(struct scan *s)
             s->accounts++;
         } else if (ls_lexer_skip(&s->at, "IDENTIFIED VIA|IDENTIFIED WITH")) {
             take_plugins(s);
-        } else if (!ls_lexer_skip(&s->at, "IDENTIFIED BY")) {
+        } else {
+            const bool is_by = ls_lexer_is(&s->at, "IDENTIFIED BY");
+
             ls_lexer_next(&s->at);
-        } else if (is_password(&s->at)) {
-            (void)add(s, LS_PASSWORD_BY, &s->at, &s->at);
-        } else if (ls_lexer_skip(&s->at, "PASSWORD")) {
-            (void)take_misplaced(s, LS_PASSWORD_MISPLACED);
+            if (is_by) {
+                take_by(s);
+            }
         }
     }
 }
@@ -237,7 +263,7 @@ static void take_assignments(struct scan *s)
             s->account = ls_lexer_skip(&s->at, "FOR") ? s->at : (struct ls_lexer){};
             (void)ls_lexer_seek_outer(&s->at, "=");
             ls_lexer_next(&s->at);
-            (void)take_misplaced(s, LS_PASSWORD_SET_MISPLACED);
+            (void)take_hash(s, LS_PASSWORD_SET_HASH, LS_PASSWORD_SET_MISPLACED);
             (void)take_call(s, ls_lexer_is(&s->at, "PASSWORD") ? LS_PASSWORD_SET
                                                                : LS_PASSWORD_SET_OLD);
         }
@@ -277,6 +303,8 @@ struct ls_passwords ls_passwords_find(const struct ls_sql_text *text, const char
         s.at = st.at_name;
         take_accounts(&s);
         s.found.secrecy = st.or_replace ? LS_SECRECY_COMPOUND : LS_SECRECY_SINGLE;
+        s.found.replaces = st.or_replace;
+        s.found.hides_failure = st.verb == LS_VERB_ALTER && st.conditional;
     } else if (is_suspect && st.verb == LS_VERB_GRANT && ls_lexer_seek_outer(&s.at, "TO")) {
         ls_lexer_next(&s.at);
         take_accounts(&s);
@@ -318,6 +346,19 @@ bool ls_passwords_hash_is_plain(const char *hash, size_t len)
     return len > 0;
 }
 
+static void name_no_plugin(struct ls_edit *copy, const char *text, const struct ls_password *p)
+{
+    if (p->name.size > 0) {
+        ls_edit_replace(copy, text + p->name.at, p->name.size, " " LS_PLUGIN_OF_REJECTED " ");
+    } else {
+        ls_edit_replace(copy, text + p->by.at, p->by.size, "VIA " LS_PLUGIN_OF_REJECTED " USING");
+    }
+    if (p->keyword.size > 0) {
+        ls_edit_replace(copy, text + p->keyword.at, p->keyword.size, "");
+    }
+    ls_edit_replace(copy, text + p->begin, p->end - p->begin, "'-'");
+}
+
 char *ls_passwords_replace(const struct ls_sql_text *text, const struct ls_passwords *all,
                            size_t *len)
 {
@@ -326,7 +367,10 @@ char *ls_passwords_replace(const struct ls_sql_text *text, const struct ls_passw
     for (size_t i = 0; i < all->count; i++) {
         const struct ls_password *p = &all->at[i];
 
-        if (p->hash == NULL) {
+        if (p->is_rejected) {
+            name_no_plugin(&copy, text->at, p);
+        }
+        if (p->is_rejected || p->hash == NULL) {
             continue;
         }
         ls_edit_replace(&copy, text->at + p->begin, p->end - p->begin,

@@ -13,6 +13,7 @@
 #define NO_EVENTS (1UL << (MYSQL_AUDIT_TABLE_CLASS - 1))
 
 static const struct lockstep_guard *provider;
+static lockstep_guard_text_fn explain;
 
 static void pass_table(const struct mysql_event_table *e)
 {
@@ -28,6 +29,20 @@ static void pass_table(const struct mysql_event_table *e)
     }
 }
 
+static void explain_text(const char *command, const char *text, size_t len)
+{
+    if (explain == NULL) {
+        return;
+    }
+    if (strcmp(command, "Query") == 0) {
+        explain(LOCKSTEP_TEXT_QUERY, text, len);
+    } else if (strcmp(command, "Prepare") == 0) {
+        explain(LOCKSTEP_TEXT_PREPARE, text, len);
+    } else if (strcmp(command, "Execute") == 0) {
+        explain(LOCKSTEP_TEXT_EXECUTE, text, len);
+    }
+}
+
 static void pass_general(const struct mysql_event_general *e)
 {
     const char *text = e->general_query != NULL ? e->general_query : "";
@@ -36,6 +51,7 @@ static void pass_general(const struct mysql_event_general *e)
 
     if (e->event_subclass == MYSQL_AUDIT_GENERAL_LOG) {
         provider->begins(text, len);
+        explain_text(command, text, len);
     } else if (e->event_subclass == MYSQL_AUDIT_GENERAL_ERROR) {
         provider->fails((unsigned)e->general_error_code, command);
     } else if (e->event_subclass == MYSQL_AUDIT_GENERAL_STATUS) {
@@ -47,9 +63,11 @@ static void pass_general(const struct mysql_event_general *e)
     }
 }
 
+/* SET SESSION AUTHORIZATION resets its session too, and has only this event. */
 static void pass_connection(const struct mysql_event_connection *e)
 {
-    if (e->event_subclass == MYSQL_AUDIT_CONNECTION_DISCONNECT) {
+    if (e->event_subclass == MYSQL_AUDIT_CONNECTION_DISCONNECT ||
+        (e->event_subclass == MYSQL_AUDIT_CONNECTION_CHANGE_USER && e->status == 0)) {
         provider->has_ended_session(e->thread_id);
     }
 }
@@ -75,6 +93,7 @@ struct st_mysql_audit guard_info = {MYSQL_AUDIT_INTERFACE_VERSION, NULL, notify,
 int guard_start(void *unused)
 {
     (void)unused;
+    explain = status_find_guard_text();
     provider = status_begin_guard();
     guard_info.class_mask[0] = provider != NULL ? EVENTS : NO_EVENTS;
     return 0;

@@ -180,3 +180,17 @@ const struct lockstep_guard *status_begin_guard(void)
     (void)ask(LOCKSTEP_GUARD_SYMBOL, use_guard, (void *)&guard);
     return guard;
 }
+
+static int keep_function(void *fn, void *ctx)
+{
+    memcpy(ctx, &fn, sizeof(fn));
+    return 0;
+}
+
+lockstep_guard_text_fn status_find_guard_text(void)
+{
+    lockstep_guard_text_fn fn = NULL;
+
+    (void)ask(LOCKSTEP_GUARD_TEXT_SYMBOL, keep_function, (void *)&fn);
+    return fn;
+}

@@ -20,6 +20,7 @@
 #include "plugin/provider/ddl/change_statement.h"
 #include "plugin/provider/ddl/dropped_tables.h"
 #include "plugin/provider/ddl/mark.h"
+#include "plugin/provider/ddl/session_settings.h"
 #include "plugin/provider/ddl/unread_views.h"
 #include "plugin/provider/mariadb/hooks/binlog.h"
 #include "plugin/provider/mariadb/hooks/exempt.h"
@@ -174,10 +175,12 @@ bool ls_apply_present(struct ls_provider *p, void *recv_ctx, const wsrep_ws_hand
         ls_routine_table_complete();
         adapted = ls_origin_settings_apply(flags, &events);
     }
+    void *wrapped = (flags & LS_WS_ISOLATION) != 0 ? ls_session_settings_adopt_utf8(&events) : NULL;
     bool ok =
         p->server.apply(recv_ctx, handle, shown, &events, meta, exit_loop) == WSREP_CB_SUCCESS;
     remove_copy(p, meta, ok);
     ls_session_release_text(events.ptr, events.len);
+    free(wrapped);
     ls_generated_ids_note_applied();
     ls_spill_free(shortened);
     ls_spill_free(unlimited);

@@ -14,6 +14,7 @@
 #include "plugin/provider/mariadb/server/checks/lock_faults.h"
 #include "plugin/provider/mariadb/server/schema/frm_file.h"
 #include "plugin/provider/mariadb/server/schema/table_traits.h"
+#include "plugin/provider/mariadb/server/session/audited_parser.h"
 #include "plugin/provider/mariadb/server/session/client_text.h"
 #include "plugin/provider/mariadb/server/session/guarded_session.h"
 #include "plugin/provider/mariadb/server/session/outsiders.h"
@@ -433,6 +434,26 @@ static void begins(const char *text, size_t len)
     }
 }
 
+void lockstep_guard_text_v1(enum lockstep_text_event event, const char *text, size_t len)
+{
+    const struct ls_sql_text sql = {text, len, 0};
+
+    if (!ls_guarded_session_has_client()) {
+        return;
+    }
+    switch (event) {
+    case LOCKSTEP_TEXT_QUERY:
+        ls_audited_parser_begin(&sql);
+        break;
+    case LOCKSTEP_TEXT_PREPARE:
+        ls_audited_parser_prepare(&sql);
+        break;
+    case LOCKSTEP_TEXT_EXECUTE:
+        ls_audited_parser_execute(&sql);
+        break;
+    }
+}
+
 static void has_executed(unsigned long long query_id, const char *text, size_t len, bool has_failed)
 {
     struct ls_provider *p = atomic_load(&served);
@@ -446,6 +467,7 @@ static void has_executed(unsigned long long query_id, const char *text, size_t l
     ls_held_tables_end_statement(query_id);
     if (ls_guarded_session_has_client()) {
         ls_changed_settings_end(query_id, text, len, has_failed);
+        ls_audited_parser_end(&(struct ls_sql_text){text, len, 0}, has_failed);
     }
     if (query_id == writing.query_id) {
         writing = (struct writing){};
@@ -466,6 +488,7 @@ static void has_ended_session(unsigned long connection_id)
 {
     ls_held_tables_forget(connection_id);
     ls_changed_settings_forget(connection_id);
+    ls_audited_parser_forget(connection_id);
 }
 
 const struct lockstep_guard *lockstep_guard_v1(void)

@@ -5,8 +5,11 @@
 #include "plugin/provider/mariadb/formats/rewrite.h"
 #include "plugin/provider/mariadb/hooks/exempt.h"
 #include "plugin/provider/mariadb/hooks/parsed.h"
+#include "plugin/provider/mariadb/server/abi/series.h"
 #include "plugin/provider/mariadb/server/abi/server.h"
 #include "plugin/provider/mariadb/server/abi/symbols.h"
+#include "plugin/provider/mariadb/server/session/audited_parser.h"
+#include "plugin/provider/mariadb/server/session/parser_session.h"
 #include "plugin/provider/mariadb/server/session/session.h"
 #include "plugin/provider/mariadb/server/session/statement_session.h"
 #include "plugin/provider/mariadb/server/session/variables.h"
@@ -208,6 +211,28 @@ static struct parsing parsing_of(const struct ls_sql_text *text)
     return parsing;
 }
 
+/* For a view or a stored program, whose event lacks the client's SET STATEMENT. False: this node
+ * cannot tell. */
+static bool read_utf8(bool *is_mb4)
+{
+    if (ls_statement_session_is_known()) {
+        const struct ls_sql_text own = ls_statement_session_text();
+
+        *is_mb4 = parsing_of(&own).utf8_is_mb4;
+        return true;
+    }
+    return ls_audited_parser_takes_utf8_for_mb4(is_mb4);
+}
+
+static char *mark_utf8(const struct ls_sql_text *text, size_t *len)
+{
+    bool is_mb4 = false;
+
+    return ls_charsets_need_mark(text) && read_utf8(&is_mb4)
+               ? ls_charsets_add_mark(text, is_mb4, len)
+               : NULL;
+}
+
 struct draft {
     struct ls_sql_text text;
     char *memory; /* NULL: it is the server's */
@@ -223,9 +248,12 @@ static void revise(struct draft *d, char *next)
     }
 }
 
-static void adapt_text(struct events *e, struct ls_sql_text text, bool sends_settings)
+static void adapt_text(struct events *e, struct ls_sql_text text, const uint64_t *mode_in_force,
+                       bool sends_settings)
 {
-    const struct parsing parsing = parsing_of(&text);
+    struct parsing parsing = parsing_of(&text);
+
+    parsing.sql_mode = mode_in_force != NULL ? text.sql_mode : parsing.sql_mode;
     struct draft d = {.text = {text.at, text.len, parsing.sql_mode}};
     size_t size = 0;
 
@@ -237,7 +265,9 @@ static void adapt_text(struct events *e, struct ls_sql_text text, bool sends_set
     revise(&d, convert_definer(&d.text, &d.next_len));
     revise(&d, restore_clauses(&d.text, &d.next_len));
     revise(&d, reword(&d.text, &parsing, sends_settings, &d.next_len));
-    revise(&d, add_settings(&d.text, text.sql_mode, &d.next_len));
+    revise(&d, add_settings(&d.text, mode_in_force != NULL ? *mode_in_force : text.sql_mode,
+                            &d.next_len));
+    revise(&d, mark_utf8(&d.text, &d.next_len));
     revise(&d, ls_exempt_add_trust_comment(&d.text, &d.next_len));
     if (d.memory != NULL) {
         void *copy =
@@ -268,12 +298,25 @@ void *ls_session_settings_add_record(struct ls_provider *p, const void *events, 
     return copy;
 }
 
+static bool refuse_unknown_utf8(void)
+{
+    const struct ls_server_text *own = ls_session_text();
+    bool is_mb4 = false;
+
+    return own != NULL && ls_charsets_need_mark(&(struct ls_sql_text){own->str, own->length, 0}) &&
+           !read_utf8(&is_mb4) &&
+           ls_server_fail_statement(
+               "Refused, and no node has changed. Without patches (server.patches), this node "
+               "cannot read here whether old_mode makes utf8 mean utf8mb3 or utf8mb4. Write one of "
+               "these, or send the statement on its own");
+}
+
 /* The server writes the text of a view itself, with the quotes of the sql_mode in force. And an
  * event has only one list of collations, for both parsing and execution. */
 bool ls_session_settings_refuse(void)
 {
     if (!ls_statement_session_is_known()) {
-        return false;
+        return refuse_unknown_utf8();
     }
     struct ls_sql_text text = ls_statement_session_text();
 
@@ -293,7 +336,7 @@ bool ls_session_settings_refuse(void)
 }
 
 void *ls_session_settings_attach(struct ls_provider *p, const void *events, size_t size,
-                                 const char *zone, size_t *copy_size)
+                                 const char *zone, const uint64_t *mode_in_force, size_t *copy_size)
 {
     struct ls_rewrite_query query = {.text = {"", 0, 0}};
     const bool has_text = ls_rewrite_read(events, size, &query);
@@ -304,7 +347,7 @@ void *ls_session_settings_attach(struct ls_provider *p, const void *events, size
     e.bytes = add_variables(events, size, &query.text, &e.size);
     if (has_text) {
         /* An older applier still needs the client's SET STATEMENT. */
-        adapt_text(&e, query.text,
+        adapt_text(&e, query.text, mode_in_force,
                    record != NULL && (*(uint8_t *)record & LS_SETTINGS_OF_SESSION) != 0 &&
                        ls_node_format(p) >= LS_FORMAT_SETTINGS);
     }
@@ -353,6 +396,28 @@ void *ls_session_settings_spell_out(const void *events, size_t size, size_t *cop
         copy = ls_rewrite_text(events, size, (struct ls_piece){text, len}, copy_size);
     }
     free(text);
+    free(query.memory);
+    return copy;
+}
+
+void *ls_session_settings_adopt_utf8(wsrep_buf_t *events)
+{
+    struct ls_rewrite_query query;
+    bool is_mb4 = false;
+    void *copy = NULL;
+
+    if (ls_series_fixes_utf8() || !ls_rewrite_read(events->ptr, events->len, &query)) {
+        return NULL;
+    }
+    if (ls_charsets_read_mark(&query.text, &is_mb4) &&
+        ls_parser_session_applier_may_take(!is_mb4)) {
+        size_t len = 0, size = 0;
+        char *text = ls_charsets_wrap(&query.text, is_mb4, &len);
+
+        copy = ls_rewrite_text(events->ptr, events->len, (struct ls_piece){text, len}, &size);
+        *events = (wsrep_buf_t){copy, size};
+        free(text);
+    }
     free(query.memory);
     return copy;
 }

@@ -4,14 +4,19 @@
 #ifndef LS_PROVIDER_DDL_SESSION_SETTINGS_H
 #define LS_PROVIDER_DDL_SESSION_SETTINGS_H
 
+#include "wsrep/api/wsrep_api.h"
+
 #include <stddef.h>
+#include <stdint.h>
 
 struct ls_provider;
 
 /* For the statement of this thread's connection. Returns a copy of its events, for free(). zone: as
- * for ls_rewrite_time_zone(); NULL: none. */
+ * for ls_rewrite_time_zone(); NULL: none. mode_in_force: the sql_mode of its execution, if the
+ * events have that of its PREPARE; else NULL. */
 void *ls_session_settings_attach(struct ls_provider *p, const void *events, size_t size,
-                                 const char *zone, size_t *copy_size);
+                                 const char *zone, const uint64_t *mode_in_force,
+                                 size_t *copy_size);
 
 /* The same for the event of a CREATE TABLE ... SELECT, whose text stays. NULL: no setting can be
  * read. */
@@ -23,5 +28,9 @@ bool ls_session_settings_refuse(void);
 /* For an applier whose server is older than character_set_collations: a copy for free() whose text
  * names the collations that the origin has chosen. NULL: none is needed. */
 void *ls_session_settings_spell_out(const void *events, size_t size, size_t *copy_size);
+/* For an applier that may take utf8 for another character set than the origin of a view or a stored
+ * program has: points *events to a copy that is parsed as there, and returns that for free(). NULL:
+ * none is needed. Call it last, because the copy hides the statement. */
+void *ls_session_settings_adopt_utf8(wsrep_buf_t *events);
 
 #endif

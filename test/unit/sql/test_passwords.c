@@ -9,7 +9,8 @@
 
 #include <cmocka.h>
 
-/* Each hash is "password|user|host|plugin". result NULL: the text stays. */
+/* Each hash is "password|user|host|plugin". "weak" is rejected, and so is a hash that begins with
+ * f. result NULL: the text stays. */
 static void check_in(const char *collation, uint64_t sql_mode, const char *statement,
                      enum ls_secrecy secrecy, const char *result)
 {
@@ -18,6 +19,11 @@ static void check_in(const char *collation, uint64_t sql_mode, const char *state
     size_t len = 0;
 
     for (struct ls_password *p = all.at; all.count > 0 && p < all.at + all.count; p++) {
+        p->is_rejected = strcmp(p->clear.at, "weak") == 0;
+        if (p->form == LS_PASSWORD_HASH || p->form == LS_PASSWORD_SET_HASH) {
+            p->is_rejected = p->clear.at[0] == 'f';
+            continue;
+        }
         assert_true(asprintf(&p->hash, "%s|%s|%s|%s", p->clear.at, p->user.at ? p->user.at : "",
                              p->host.at ? p->host.at : "", p->plugin.at ? p->plugin.at : "") > 0);
     }
@@ -75,6 +81,17 @@ static void a_text_in_place_of_a_hash_is_found(void **state)
           "CREATE USER u IDENTIFIED BY PASSWORD 'p|u|%|', v IDENTIFIED VIA a AS 'q|v|%|a' OR b");
 }
 
+static void a_rejected_account_gets_no_plugin(void **state)
+{
+    check("CREATE USER u IDENTIFIED/*!*/BY'weak', v IDENTIFIED BY 'p'", LS_SECRECY_COMPOUND,
+          "CREATE USER u IDENTIFIED/*!*/VIA " LS_PLUGIN_OF_REJECTED
+          " USING'-', v IDENTIFIED BY  PASSWORD 'p|v|%|'");
+    check("ALTER USER u IDENTIFIED BY PASSWORD 'f123456789abcdef'", LS_SECRECY_SINGLE,
+          "ALTER USER u IDENTIFIED VIA " LS_PLUGIN_OF_REJECTED " USING  '-'");
+    check("GRANT r TO u IDENTIFIED VIA a OR`b`AS PASSWORD('weak')", LS_SECRECY_GRANT,
+          "GRANT r TO u IDENTIFIED VIA a OR " LS_PLUGIN_OF_REJECTED " AS '-'");
+}
+
 static void other_texts_stay(void **state)
 {
     check("CREATE USER u IDENTIFIED BY ''", LS_SECRECY_SINGLE, NULL);
@@ -115,6 +132,7 @@ int main(void)
         cmocka_unit_test(each_form_is_replaced),
         cmocka_unit_test(a_password_is_read_as_the_server_does),
         cmocka_unit_test(a_text_in_place_of_a_hash_is_found),
+        cmocka_unit_test(a_rejected_account_gets_no_plugin),
         cmocka_unit_test(other_texts_stay),
         cmocka_unit_test(any_prefix_is_safe),
     };

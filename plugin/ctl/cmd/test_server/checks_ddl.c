@@ -82,6 +82,12 @@ void ls_lab_check_equal_ddl(struct ls_lab *l)
     ls_lab_expect(s, "ALTER TABLE t ADD r DOUBLE DEFAULT (RAND())", 0, "DDL is not completed");
     static const char sum[] = "SELECT SUM(r) FROM t";
     ls_lab_all_have(l, sum, ls_lab_do(s, sum), "DDL is not completed");
+    ls_lab_do(s, "PREPARE s FROM 'CREATE TABLE e (id INT PRIMARY KEY, r REAL)'\n"
+                 "SET STATEMENT sql_mode = REAL_AS_FLOAT FOR EXECUTE s");
+    ls_lab_all_have(l,
+                    "SELECT DATA_TYPE FROM information_schema.COLUMNS WHERE TABLE_SCHEMA = 'd' AND "
+                    "TABLE_NAME = 'e' AND COLUMN_NAME = 'r'",
+                    "double", "prepared DDL is read in another sql_mode");
     check_time_limit(l);
 }
 

@@ -158,7 +158,8 @@ struct ls_ddl_ending ls_evidence_after(struct ls_provider *p, const struct ls_lo
     if (t->is_private || t->follows_error) {
         return (struct ls_ddl_ending){.unsure = true};
     }
-    struct ls_ddl_ending e = {.error = ls_accounts_end_statement(ls_session_error()),
+    const unsigned shared = ls_origin_passwords_shared_error(ls_session_error());
+    struct ls_ddl_ending e = {.error = ls_accounts_end_statement(shared),
                               .passed = error != NULL && error->len > 0,
                               .killed = ls_server_kill_error() != 0};
     enum ls_refusal refusal = ls_refusal_of(e.error);
@@ -167,6 +168,13 @@ struct ls_ddl_ending ls_evidence_after(struct ls_provider *p, const struct ls_lo
     if (held && t->facts.command == LS_COMMAND_ROWS && ls_session_has_only_prepared()) {
         e.refused = true;
         e.change = LS_CHANGE_NOTHING;
+        return e;
+    }
+    const enum ls_hidden_rejection hidden =
+        e.error == 0 ? ls_origin_passwords_hidden_rejection() : LS_REJECTION_NONE;
+    if (hidden != LS_REJECTION_NONE) {
+        e.refused = true;
+        e.change = hidden == LS_REJECTION_HIDDEN ? LS_CHANGE_NOTHING : LS_CHANGE_UNKNOWN;
         return e;
     }
     e.refused = refusal == LS_REFUSAL_SESSION ||

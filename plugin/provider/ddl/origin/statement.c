@@ -14,6 +14,7 @@
 #include "plugin/provider/ddl/mark.h"
 #include "plugin/provider/ddl/origin/build.h"
 #include "plugin/provider/ddl/origin/evidence.h"
+#include "plugin/provider/ddl/origin/parse_mode.h"
 #include "plugin/provider/ddl/origin/passwords.h"
 #include "plugin/provider/ddl/origin/premises.h"
 #include "plugin/provider/ddl/origin/table_fence.h"
@@ -60,7 +61,9 @@ struct request {
     const wsrep_buf_t *action;
     size_t action_count;
     uint32_t flags;
-    int64_t first; /* the build that it finishes; 0: none */
+    int64_t first;       /* the build that it finishes; 0: none */
+    wsrep_buf_t *events; /* the one action of a new statement, which examine() may replace */
+    const uint64_t *mode_in_force; /* NULL: that action has it */
 };
 
 /* The server calls start and end on one thread, with no other TOI statement between them. */
@@ -76,26 +79,28 @@ unsigned long ls_toi_count_ordered(void)
 
 /* An applier keeps a statement's time zone until another one names its own. */
 static enum ls_rc add_with_session(struct ls_provider *p, struct ls_trx *toi,
-                                   const wsrep_buf_t *action)
+                                   const wsrep_buf_t *action, const uint64_t *mode_in_force)
 {
     const char *zone = ls_session_time_zone();
     size_t size = 0;
 
-    void *events = ls_session_settings_attach(p, action->ptr, action->len, zone, &size);
+    void *events =
+        ls_session_settings_attach(p, action->ptr, action->len, zone, mode_in_force, &size);
     enum ls_rc rc = ls_ws_add_data(toi->builder, events, size, true);
     free(events);
     return rc;
 }
 
-static enum ls_rc add_action(struct ls_provider *p, struct ls_trx *toi, const wsrep_buf_t *action)
+static enum ls_rc add_action(struct ls_provider *p, struct ls_trx *toi, const wsrep_buf_t *action,
+                             const uint64_t *mode_in_force)
 {
     size_t size = 0;
 
     if (local.shared_text == NULL) {
-        return add_with_session(p, toi, action);
+        return add_with_session(p, toi, action, mode_in_force);
     }
     void *events = ls_rewrite_statement(action->ptr, action->len, local.shared_text, &size);
-    enum ls_rc rc = add_with_session(p, toi, &(wsrep_buf_t){events, size});
+    enum ls_rc rc = add_with_session(p, toi, &(wsrep_buf_t){events, size}, mode_in_force);
     free(events);
     return rc;
 }
@@ -117,7 +122,7 @@ static enum ls_rc build(struct ls_provider *p, struct ls_trx *toi, const struct 
     enum ls_rc rc = ls_submit_add_keys(toi->builder, r->keys, r->key_count, LS_KEY_EXCLUSIVE);
     for (size_t i = 0; i < r->action_count && rc == LS_OK; i++) {
         rc = r->first != 0 ? ls_ws_add_data(toi->builder, r->action[i].ptr, r->action[i].len, true)
-                           : add_action(p, toi, &r->action[i]);
+                           : add_action(p, toi, &r->action[i], r->mode_in_force);
     }
     if (rc == LS_OK && local.note != NULL) {
         rc = ls_ws_add_data(toi->builder, local.note, local.note_size, false);
@@ -336,7 +341,7 @@ static wsrep_status_t enter(struct ls_provider *p, struct ls_trx *toi, const str
     struct ls_ddl_turn turn = {.repeat = ls_ddl_repeat_of(&local.facts),
                                .sent_us = sent_us,
                                .ends_first = ls_unknown_session_may_fail_late() ||
-                                             ls_origin_passwords_are_hashed()};
+                                             ls_origin_passwords_may_be_rejected()};
 
     ordered_count++;
     if (withdrawals > 0) {
@@ -496,7 +501,8 @@ static bool examine(struct ls_provider *p, const struct request *r)
     if (!ls_session_shows_command()) {
         ls_public_session_begin(r->keys, r->key_count, events_of(r));
     }
-    if (ls_unknown_session_refuses(r->keys, r->key_count, events_of(r))) {
+    if (ls_unknown_session_refuses(r->keys, r->key_count, events_of(r)) ||
+        !ls_origin_passwords_hash(r->events)) {
         return false;
     }
     if (r->action_count > 0 && ls_unsafe_refuses(p, r->keys, r->key_count, r->action, &again)) {
@@ -568,16 +574,33 @@ wsrep_status_t ls_toi_start(wsrep_t *self, wsrep_conn_id_t conn, const wsrep_key
     }
     const struct ls_origin_build_statement *built = ls_origin_build_returning();
     wsrep_buf_t events = count == 1 ? action[0] : (wsrep_buf_t){"", 0};
-    const bool is_refused = built == NULL && !ls_origin_passwords_begin(&events);
+    struct ls_parse_mode parse = {};
+    const bool is_refused = built == NULL && !ls_parse_mode_restore(&events, &parse);
+    if (built == NULL) {
+        ls_origin_passwords_begin(events);
+    }
     const struct request r =
-        built != NULL ? (struct request){conn, built->keys, built->key_count, &built->events,
-                                         1,    flags,       built->first}
-                      : (struct request){conn,  keys,  keys_num, count == 1 ? &events : action,
-                                         count, flags, 0};
+        built != NULL
+            ? (struct request){.conn = conn,
+                               .keys = built->keys,
+                               .key_count = built->key_count,
+                               .action = &built->events,
+                               .action_count = 1,
+                               .flags = flags,
+                               .first = built->first}
+            : (struct request){.conn = conn,
+                               .keys = keys,
+                               .key_count = keys_num,
+                               .action = count == 1 ? &events : action,
+                               .action_count = count,
+                               .flags = flags,
+                               .events = &events,
+                               .mode_in_force = parse.events != NULL ? &parse.mode_in_force : NULL};
     wsrep_status_t status = is_refused ? WSREP_NOT_ALLOWED : start(p, &r, meta);
     ls_routine_grants_begin(status == WSREP_OK ? events_of(&r) : (wsrep_buf_t){"", 0});
     local.run.events = (wsrep_buf_t){"", 0}; /* the server frees them */
-    if (status == WSREP_OK) {                /* the node may have become a donor meanwhile */
+    free(parse.events);
+    if (status == WSREP_OK) { /* the node may have become a donor meanwhile */
         ls_backup_hold_ordered(p, meta->gtid.seqno);
         ls_node_binlog_statement_begin(p);
         ls_origin_passwords_show_hashes();

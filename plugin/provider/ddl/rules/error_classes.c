@@ -92,6 +92,11 @@ bool ls_refusal_is_of_password(unsigned error)
            error == LS_ER_PLUGIN_IS_NOT_LOADED;
 }
 
+bool ls_refusal_is_of_validation(unsigned error)
+{
+    return error == LS_ER_NOT_VALID_PASSWORD || error == LS_ER_OPTION_PREVENTS_STATEMENT;
+}
+
 bool ls_refusal_is_of_rows(unsigned error)
 {
     static const unsigned errors[] = {

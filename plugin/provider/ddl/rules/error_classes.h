@@ -18,6 +18,8 @@ bool ls_refusal_misses_table(unsigned error);
 bool ls_refusal_is_of_existence(unsigned error);
 /* Whether it says that a password or its plugin is not accepted. */
 bool ls_refusal_is_of_password(unsigned error);
+/* Whether a validation plugin or strict_password_validation may have raised it. */
+bool ls_refusal_is_of_validation(unsigned error);
 /* Whether it says that a table's rows do not fit a new definition. */
 bool ls_refusal_is_of_rows(unsigned error);
 /* Whether it says that a row lacks its foreign key's parent. */

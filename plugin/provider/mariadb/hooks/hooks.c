@@ -15,6 +15,7 @@
 #include "plugin/provider/mariadb/hooks/lock_priority.h"
 #include "plugin/provider/mariadb/hooks/locking_reads.h"
 #include "plugin/provider/mariadb/hooks/named_locks.h"
+#include "plugin/provider/mariadb/hooks/prepared_statement.h"
 #include "plugin/provider/mariadb/hooks/read_lock.h"
 #include "plugin/provider/mariadb/hooks/redo_write.h"
 #include "plugin/provider/mariadb/hooks/row_search.h"
@@ -60,6 +61,13 @@ static const struct hook hooks[] = {
                 "source's `CREATE TABLE ... SELECT`",
      .verified = "Exactly one slot of the exported virtual table has that exported function",
      .check = "transparent-tables"},
+    {.name = "prepared-statement",
+     .install = ls_hook_prepared_statement,
+     .stage = LS_HOOKS_AT_INIT,
+     .set = LS_FOR_SAFETY,
+     .purpose = "Notes the settings under which DDL is prepared",
+     .verified = "Exactly one slot of the exported virtual table has that exported function",
+     .check = "equal-ddl"},
     {.name = "event-job",
      .install = ls_hook_event_job,
      .stage = LS_HOOKS_AT_INIT,

@@ -60,9 +60,11 @@ static const char *const public_symbols[] = {
     "wsrep_thd_transaction_state_str",
 };
 
-/* And these: the table of mysql/service_sql.h, a function of libsystemd, and a text that only tells
- * a server from another program that loads a provider. */
-static const char *const other_symbols[] = {"sql_service_handler", "sd_notify", "server_version"};
+/* And these: the table of mysql/service_sql.h, the public declarations of the plugins that are
+ * linked into the server, a function of libsystemd, and a text that only tells a server from
+ * another program that loads a provider. */
+static const char *const other_symbols[] = {"sql_service_handler", "mysql_optional_plugins",
+                                            "sd_notify", "server_version"};
 
 struct ls_symbols ls_symbols;
 

@@ -70,6 +70,9 @@ typedef void ls_server_error_handler(unsigned code, const char *text, unsigned l
     VAR(LS_FOR_SAFETY, weigh_lock, "_ZNK10MDL_ticket19get_deadlock_weightEv", ls_server_weigh)     \
     VAR(LS_FOR_SAFETY, alter_table, "_ZTV19Sql_cmd_alter_table", ls_server_execute *)              \
     VAR(LS_FOR_SAFETY, execute_alter, "_ZN19Sql_cmd_alter_table7executeEP3THD", ls_server_execute) \
+    VAR(LS_FOR_SAFETY, statement_table, "_ZTV18Prepared_statement", const void)                    \
+    FN(LS_FOR_SAFETY, clean_statement, "_ZN18Prepared_statement12cleanup_stmtEb", bool,            \
+       void *statement, bool ends_settings)                                                        \
     VAR(LS_FOR_SAFETY, create_table, "_ZTV20Sql_cmd_create_table", const void)                     \
     VAR(LS_FOR_TRANSPARENT, event_job, "_ZTV14Event_job_data", const void)                         \
     FN(LS_FOR_TRANSPARENT, close_tables, "_ZN3THD41commit_whole_transaction_and_close_tablesEv",   \

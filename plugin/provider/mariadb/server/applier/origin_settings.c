@@ -3,6 +3,7 @@
 #include "plugin/provider/mariadb/server/applier/origin_settings.h"
 
 #include "plugin/provider/mariadb/formats/rewrite.h"
+#include "plugin/provider/mariadb/server/session/parser_session.h"
 #include "plugin/provider/mariadb/server/session/session.h"
 #include "plugin/provider/mariadb/server/session/variables.h"
 
@@ -92,7 +93,7 @@ static char *spell_utf8(const struct ls_sql_text *text, const struct ls_statemen
     struct ls_edit c = {.upto = text->at};
 
     if ((st->target == LS_ON_TABLE || st->target == LS_ON_DATABASE) &&
-        ls_session_takes_utf8_for_mb4()) {
+        ls_charsets_name_utf8(text) && ls_parser_session_applier_may_take(true)) {
         ls_charsets_spell_utf8(&c, st->body, "utf8mb3");
     }
     return ls_edit_finish(&c, text->at + text->len, len);

@@ -1,9 +1,13 @@
-/* Finds the plugins by the declarations that their libraries export. */
+/* Finds the plugins by the declarations that their libraries export, and by the server's list of
+ * those that are linked into it. */
 #include "plugin/provider/mariadb/server/checks/password_plugins.h"
 
 #include "plugin/provider/mariadb/formats/password_hash.h"
 #include "plugin/provider/mariadb/server/abi/structs.h"
+#include "plugin/provider/mariadb/server/abi/symbols.h"
+#include "plugin/provider/mariadb/server/applier/hidden_error.h"
 #include "plugin/provider/mariadb/server/session/session.h"
+#include "plugin/provider/mariadb/server/session/statement_session.h"
 #include "plugin/provider/mariadb/server/sql/own_session.h"
 #include "plugin/sql/passwords.h"
 #include "plugin/sql/rewrite.h"
@@ -63,15 +67,39 @@ static bool ask(const char *query, char answer[LS_PLUGIN_NAME_SIZE])
     return q.is_answered;
 }
 
-bool ls_password_plugins_prefer_old(void)
+/* A server without the SQL service cannot be asked at all. */
+bool ls_password_plugins_prefer_old(bool *prefers)
 {
-    char text[LS_PLUGIN_NAME_SIZE];
-    bool prefers = false;
+    return ls_session_prefers_old_passwords(prefers) || !ls_own_session_known();
+}
 
-    if (ls_session_prefers_old_passwords(&prefers)) {
-        return prefers;
-    }
-    return ask("SELECT @@global.old_passwords", text) && strcmp(text, "1") == 0;
+/* A library stays loaded if its plugin is switched off. */
+static bool may_be_active(const char *plugin)
+{
+    char query[QUERY_SIZE], name[LS_SQL_LITERAL_SIZE], status[LS_PLUGIN_NAME_SIZE];
+
+    snprintf(query, sizeof(query),
+             "SELECT PLUGIN_STATUS FROM information_schema.PLUGINS WHERE PLUGIN_NAME = %s AND "
+             "PLUGIN_STATUS = 'ACTIVE'",
+             ls_sql_literal(plugin, name));
+    return !ask(query, status) || status[0] != '\0';
+}
+
+bool ls_password_plugins_lack(const char *plugin)
+{
+    return !may_be_active(plugin);
+}
+
+bool ls_password_plugins_digest_login(const char *user, const char *host,
+                                      char digest[LS_PLUGIN_NAME_SIZE])
+{
+    char query[QUERY_SIZE], user_text[LS_SQL_LITERAL_SIZE], host_text[LS_SQL_LITERAL_SIZE];
+
+    snprintf(query, sizeof(query),
+             "SELECT SQL_NO_CACHE SHA2(Priv, 256) FROM mysql.global_priv WHERE User = %s AND "
+             "LOWER(Host) = LOWER(%s)",
+             ls_sql_literal(user, user_text), ls_sql_literal(host, host_text));
+    return strlen(user) <= NAME_SIZE && strlen(host) <= NAME_SIZE && ask(query, digest);
 }
 
 /* The server takes the first plugin that has passwords. In the list auth_or, an empty element
@@ -101,15 +129,28 @@ bool ls_password_plugins_of_account(const char *user, const char *host,
     return is_known;
 }
 
+/* ---- declarations ---- */
+
+/* Calls fn for each list of declarations, which ends with an empty one. */
+static void each_list(ls_library_symbol_fn *fn, void *ctx)
+{
+    ls_libraries_each_with(DECLARATIONS, fn, ctx);
+    for (const void *const *at = ls_symbols.optional_plugins; at != NULL && *at != NULL; at++) {
+        fn(ctx, *at);
+    }
+}
+
 /* ---- hashes ---- */
 
 struct hashing {
-    const char *plugin, *password;
+    const char *plugin;
+    const char *password; /* NULL: no hash is wanted */
     size_t len;
     char *hash;
+    bool takes_passwords;
 };
 
-static void hash_by_library(void *ctx, const void *declarations)
+static void hash_by_list(void *ctx, const void *declarations)
 {
     struct hashing *h = ctx;
 
@@ -120,7 +161,8 @@ static void hash_by_library(void *ctx, const void *declarations)
             info->version < LS_AUTHENTICATION_WITH_HASH || info->hash == NULL) {
             continue;
         }
-        for (int i = 0; i < HASH_ATTEMPTS && h->hash == NULL; i++) {
+        h->takes_passwords = true;
+        for (int i = 0; i < HASH_ATTEMPTS && h->password != NULL && h->hash == NULL; i++) {
             char hash[HASH_SIZE];
             size_t len = sizeof(hash) - 1;
 
@@ -134,7 +176,7 @@ static void hash_by_library(void *ctx, const void *declarations)
 
 char *ls_password_plugins_hash(const char *plugin, const char *password, size_t len)
 {
-    struct hashing h = {plugin, password, len, NULL};
+    struct hashing h = {.plugin = plugin, .password = password, .len = len};
 
     if (strcasecmp(plugin, LS_PLUGIN_NATIVE_PASSWORD) == 0) {
         return ls_password_hash_native(password, len);
@@ -142,8 +184,17 @@ char *ls_password_plugins_hash(const char *plugin, const char *password, size_t 
     if (strcasecmp(plugin, LS_PLUGIN_OLD_PASSWORD) == 0) {
         return ls_password_hash_old(password, len);
     }
-    ls_libraries_each_with(DECLARATIONS, hash_by_library, &h);
+    each_list(hash_by_list, &h);
     return h.hash;
+}
+
+static bool takes_passwords(const char *plugin)
+{
+    struct hashing h = {.plugin = plugin};
+
+    each_list(hash_by_list, &h);
+    return h.takes_passwords || strcasecmp(plugin, LS_PLUGIN_NATIVE_PASSWORD) == 0 ||
+           strcasecmp(plugin, LS_PLUGIN_OLD_PASSWORD) == 0;
 }
 
 /* ---- validation ---- */
@@ -154,26 +205,47 @@ struct validating {
     enum ls_validation result;
 };
 
-/* A library stays loaded if its plugin is switched off. */
-static bool may_be_active(const char *plugin)
+static bool is_validator(const struct ls_server_declaration *d)
 {
-    char query[QUERY_SIZE], name[LS_SQL_LITERAL_SIZE], status[LS_PLUGIN_NAME_SIZE];
-
-    snprintf(query, sizeof(query),
-             "SELECT PLUGIN_STATUS FROM information_schema.PLUGINS WHERE PLUGIN_NAME = %s",
-             ls_sql_literal(plugin, name));
-    return !ask(query, status) || strcmp(status, "ACTIVE") == 0;
+    return d->type == LS_VALIDATION_PLUGIN && may_be_active(d->name);
 }
 
-static void validate_by_library(void *ctx, const void *declarations)
+static void find_validator(void *is_found, const void *declarations)
+{
+    for (const struct ls_server_declaration *d = declarations; d->info != NULL; d++) {
+        *(bool *)is_found = *(bool *)is_found || is_validator(d);
+    }
+}
+
+bool ls_password_plugins_may_validate(void)
+{
+    bool is_found = false;
+
+    each_list(find_validator, &is_found);
+    return is_found;
+}
+
+enum ls_validation ls_password_plugins_validate_hash(const char *plugin)
+{
+    char is_strict[LS_PLUGIN_NAME_SIZE];
+
+    if (!ls_password_plugins_may_validate() || !takes_passwords(plugin) ||
+        ls_statement_session_follows_primary()) {
+        return LS_VALIDATION_PASSED;
+    }
+    return !ask("SELECT @@global.strict_password_validation", is_strict) ? LS_VALIDATION_UNKNOWN
+           : strcmp(is_strict, "0") == 0                                 ? LS_VALIDATION_PASSED
+                                                                         : LS_VALIDATION_REJECTED;
+}
+
+static void validate_by_list(void *ctx, const void *declarations)
 {
     struct validating *v = ctx;
 
     for (const struct ls_server_declaration *d = declarations; d->info != NULL; d++) {
         const struct ls_server_validation *info = d->info;
 
-        if (v->result != LS_VALIDATION_PASSED || d->type != LS_VALIDATION_PLUGIN ||
-            !may_be_active(d->name)) {
+        if (v->result != LS_VALIDATION_PASSED || !is_validator(d)) {
             continue;
         }
         ls_text_copy(v->plugin, LS_PLUGIN_NAME_SIZE, d->name);
@@ -186,14 +258,20 @@ static void validate_by_library(void *ctx, const void *declarations)
     }
 }
 
+/* A plugin warns the client of each fault, and will do so again when the server asks it. */
 enum ls_validation ls_password_plugins_validate(const char *user, const char *host,
                                                 const char *password, size_t len,
                                                 char plugin[LS_PLUGIN_NAME_SIZE])
 {
+    static const atomic_bool swallows = true;
     struct validating v = {
         {user, strlen(user)}, {host, strlen(host)}, {password, len}, plugin, LS_VALIDATION_PASSED};
+    struct ls_error_watch watch;
 
     plugin[0] = '\0';
-    ls_libraries_each_with(DECLARATIONS, validate_by_library, &v);
+    ls_hidden_error_begin(&watch);
+    watch.swallows = &swallows;
+    each_list(validate_by_list, &v);
+    (void)ls_hidden_error_end(&watch);
     return v.result;
 }

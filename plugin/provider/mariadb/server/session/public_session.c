@@ -30,7 +30,7 @@ static const char variables[] =
     "FROM information_schema.SESSION_VARIABLES WHERE VARIABLE_NAME IN ("
     "_latin1'ALTER_ALGORITHM', _latin1'CHARACTER_SET_COLLATIONS', _latin1'DEFAULT_STORAGE_ENGINE', "
     "_latin1'ENFORCE_STORAGE_ENGINE', _latin1'INNODB_STRICT_MODE', _latin1'OLD_MODE', "
-    "_latin1'SECURE_TIMESTAMP', _latin1'TIMESTAMP', _latin1'TIME_ZONE'";
+    "_latin1'OLD_PASSWORDS', _latin1'SECURE_TIMESTAMP', _latin1'TIMESTAMP', _latin1'TIME_ZONE'";
 static const char after_variables[] = ") LIMIT 1000";
 
 static thread_local struct ls_public_session session;
@@ -52,6 +52,8 @@ static bool holds_nothing(const struct ls_statement *st)
         return true;
     case LS_ON_SEQUENCE:
         return st->verb != LS_VERB_ALTER;
+    case LS_ON_LOGIN:
+        return ls_command_only_sets_passwords(st);
     default:
         return st->verb == LS_VERB_GRANT || st->verb == LS_VERB_REVOKE;
     }
@@ -150,7 +152,8 @@ static void query(const struct ls_statement *st, const wsrep_key_t *keys, size_t
         (st->verb == LS_VERB_DROP && st->target == LS_ON_SEQUENCE)) {
         find_temporary(keys, count);
     }
-    if (ls_command_takes_settings(st) || ls_command_recreates(st) || st->target == LS_ON_DATABASE) {
+    if (ls_command_takes_settings(st) || ls_command_recreates(st) || st->target == LS_ON_DATABASE ||
+        ls_command_may_choose_plugin(st)) {
         struct ls_edit text = {};
 
         ls_edit_append(&text, variables, strlen(variables));

@@ -512,9 +512,10 @@ const char *ls_session_collations(void)
 bool ls_session_prefers_old_passwords(bool *prefers)
 {
     const char *value = value_of(old_passwords, LS_SHOW_OPT_SESSION);
+    const char *text = ls_public_session_value("old_passwords");
 
-    *prefers = value != NULL && *value != 0;
-    return value != NULL;
+    *prefers = value != NULL ? *value != 0 : text != NULL && strcmp(text, "ON") == 0;
+    return value != NULL || text != NULL;
 }
 
 bool ls_session_copies_tables(void)
