@@ -14,7 +14,7 @@ newer_program() {
 newer_folder() {
     local file
     mkdir "$2" "$2/plugins" || return 1
-    for file in "$1"/usr/lib/mysql/plugin/{ha_blackhole,file_key_management,provider_lz4}.so; do
+    for file in "$1"/usr/lib/mysql/plugin/{ha_blackhole,file_key_management,provider_lz4,lockstep_status}.so; do
         [ ! -e "$file" ] || cp "$file" "$2/plugins" || return 1
     done
     newer_program "$1" "$2" usr/sbin/mariadbd "--lc-messages-dir=$1/usr/share/mariadb" "--plugin-dir=$2/plugins"

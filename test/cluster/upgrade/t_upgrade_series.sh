@@ -14,13 +14,20 @@ read -ra roots <<<"${LS_SERVERS:-${LS_DEBIAN13_ROOT:-/var/tmp/lockstep-trixie}}"
 [[ -n ${LS_SERVERS:-} || -x ${roots[0]}/usr/sbin/mariadbd && $(mariadbd --version) = *" 10.11."* ]] ||
     test_skip "it needs LS_SERVERS, or MariaDB 10.11 and scripts/test-debian13 before"
 [ -z "$(sanitizer_preload)" ] || test_skip "a newer server may run on its own C library, without the sanitizer's runtime"
+sequence=
+if [ "${PATCHES:-}" = no ]; then
+    sequence="INCREMENT BY 0"
+    for root in "${roots[@]}"; do
+        [ -e "$root/usr/lib/mysql/plugin/lockstep_status.so" ] || test_skip "without patches, $root needs the status plugin of its series"
+    done
+fi
 must cluster_start 3
 must sql 1 "CREATE DATABASE t CHARSET utf8mb4; USE t;
     CREATE TABLE plain (k VARCHAR(40) PRIMARY KEY, id SERIAL, token UUID DEFAULT UUID() UNIQUE, note TEXT DEFAULT 'é');
     CREATE TABLE kept (k VARCHAR(40) PRIMARY KEY) WITH SYSTEM VERSIONING;
     CREATE TABLE counter (id INT PRIMARY KEY, n INT) WITH SYSTEM VERSIONING; INSERT INTO counter VALUES (1, 0);
     CREATE TABLE idle (id INT PRIMARY KEY) WITH SYSTEM VERSIONING; INSERT INTO idle VALUES (1);
-    CREATE SEQUENCE s; CREATE TABLE drawn (n BIGINT PRIMARY KEY);
+    CREATE SEQUENCE s $sequence; CREATE TABLE drawn (n BIGINT PRIMARY KEY);
     CREATE PROCEDURE draw() INSERT INTO drawn VALUES (NEXTVAL(s));
     CREATE USER shop@localhost IDENTIFIED BY 'secret'; GRANT ALL ON t.* TO shop@localhost"
 
