@@ -21,19 +21,23 @@ enum ls_trait {
     LS_TRAIT_VERSIONED = 1 << 7,
     LS_TRAIT_BY_TRANSACTION = 1 << 8, /* it is versioned, and by transaction ids */
     LS_TRAIT_SEQUENCE = 1 << 9,
-    LS_TRAIT_VIRTUAL_INDEX = 1 << 10,   /* any index on a generated column that is not stored */
-    LS_TRAIT_UNKNOWN = 1 << 11,         /* its definition cannot be read, or has something new */
-    LS_TRAIT_SPATIAL = 1 << 12,         /* a SPATIAL index */
-    LS_TRAIT_STORED_COLUMN = 1 << 13,   /* a generated one */
-    LS_TRAIT_ZONED_COLUMN = 1 << 14,    /* a generated one that may depend on the time zone */
-    LS_TRAIT_DIVIDING_COLUMN = 1 << 15, /* one that may depend on div_precision_increment */
-    LS_TRAIT_SETTING_COLUMN = 1 << 16,  /* one that may depend on any other setting */
+    LS_TRAIT_VIRTUAL_INDEX = 1 << 10,    /* any index on a generated column that is not stored */
+    LS_TRAIT_UNKNOWN = 1 << 11,          /* its definition cannot be read, or has something new */
+    LS_TRAIT_SPATIAL = 1 << 12,          /* a SPATIAL index */
+    LS_TRAIT_STORED_COLUMN = 1 << 13,    /* a generated one */
+    LS_TRAIT_ZONED_COLUMN = 1 << 14,     /* a generated one that may depend on the time zone */
+    LS_TRAIT_DIVIDING_COLUMN = 1 << 15,  /* one that may depend on div_precision_increment */
+    LS_TRAIT_SETTING_COLUMN = 1 << 16,   /* one that may depend on any other setting */
+    LS_TRAIT_COLLATING_COLUMN = 1 << 17, /* one that names a character set */
 };
+
+/* The traits of generated columns that may depend on a setting other than the time zone. */
+#define LS_TRAITS_OF_SETTINGS                                                                      \
+    (LS_TRAIT_DIVIDING_COLUMN | LS_TRAIT_SETTING_COLUMN | LS_TRAIT_COLLATING_COLUMN)
 
 /* The traits that describe the formulas of generated columns. */
 #define LS_TRAITS_OF_FORMULAS                                                                      \
-    (LS_TRAIT_STORED_COLUMN | LS_TRAIT_ZONED_COLUMN | LS_TRAIT_DIVIDING_COLUMN |                   \
-     LS_TRAIT_SETTING_COLUMN)
+    (LS_TRAIT_STORED_COLUMN | LS_TRAIT_ZONED_COLUMN | LS_TRAITS_OF_SETTINGS)
 
 /* All zero describes a table of which nothing is known. */
 struct ls_table_traits {

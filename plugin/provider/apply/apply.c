@@ -35,7 +35,6 @@
 #include "plugin/provider/mariadb/server/applier/routine_table.h"
 #include "plugin/provider/mariadb/server/durability/innodb.h"
 #include "plugin/provider/mariadb/server/session/session.h"
-#include "plugin/provider/mariadb/server/session/variables.h"
 #include "plugin/provider/mariadb/server/transparent/row_claims.h"
 #include "plugin/provider/node/backup_hold.h"
 #include "plugin/provider/node/binlog.h"
@@ -162,7 +161,8 @@ bool ls_apply_present(struct ls_provider *p, void *recv_ctx, const wsrep_ws_hand
     bool adopted = adopt_strict_mode(p, flags);
     wsrep_buf_t events = *data;
     void *rewritten = ls_cascade_tables_rewrite(flags, &events);
-    void *unlimited = NULL, *shortened = NULL, *adapted = NULL, *versioned = NULL;
+    void *unlimited = NULL, *shortened = NULL, *versioned = NULL;
+    struct ls_origin_settings adapted;
     if ((flags & LS_WS_ISOLATION) == 0) {
         versioned = ls_current_versions_adapt(&events);
         ls_exempt_rows();
@@ -184,8 +184,7 @@ bool ls_apply_present(struct ls_provider *p, void *recv_ctx, const wsrep_ws_hand
     ls_generated_ids_note_applied();
     ls_spill_free(shortened);
     ls_spill_free(unlimited);
-    ls_spill_free(adapted);
-    ls_variables_restore();
+    ls_origin_settings_end(adapted);
     ls_spill_free(versioned);
     ls_spill_free(rewritten);
     if (adopted) {
@@ -212,14 +211,13 @@ bool ls_apply_replay(struct ls_provider *p, void *trx_ctx, const wsrep_ws_handle
         void *shortened = ls_long_annotations_cut(&events);
         ls_exempt_rows();
         const wsrep_buf_t sent = events;
-        void *adapted = ls_origin_settings_apply(flags, &events);
+        const struct ls_origin_settings adapted = ls_origin_settings_apply(flags, &events);
         ls_applier_limits_lift_table_size(&sent);
         ls_retry_begin(&retry);
         ok = p->server.apply(trx_ctx, handle, flags, &events, meta, &exit_loop) == WSREP_CB_SUCCESS;
         remove_copy(p, meta, ok);
         ls_session_release_text(events.ptr, events.len);
-        ls_variables_restore();
-        ls_spill_free(adapted);
+        ls_origin_settings_end(adapted);
         ls_spill_free(shortened);
         ls_spill_free(replacing);
     } while (ls_retry_end(p, &retry));

@@ -4,9 +4,11 @@
 
 #include "plugin/provider/mariadb/server/abi/mirror.h"
 #include "plugin/provider/mariadb/server/abi/server.h"
+#include "plugin/provider/mariadb/server/schema/formula_tables.h"
 #include "plugin/provider/mariadb/server/session/client_text.h"
 #include "plugin/provider/mariadb/server/session/description.h"
-#include "plugin/provider/mariadb/server/session/variable_list.h"
+#include "plugin/provider/mariadb/server/session/formula_settings.h"
+#include "plugin/provider/mariadb/server/session/variables.h"
 #include "plugin/provider/mariadb/server/sql/local_sql.h"
 #include "plugin/sql/assignments.h"
 
@@ -21,6 +23,8 @@
 #define NEW_TABLE (UINT32_C(1) << 31)  /* stands for the table of a CREATE TABLE ... SELECT */
 #define TIME_LIMIT (UINT32_C(1) << 30) /* stands for max_statement_time */
 #define STALE_GTID (UINT32_C(1) << 29) /* the server has left it the GTID of failed DDL */
+#define NEW_PATH (UINT32_C(1) << 28)   /* stands for a path that has yet to be read */
+#define KEPT (UINT32_C(1) << 27)       /* stands for a setting that an open table keeps */
 
 #define NO_CHANGE                                                                                  \
     "Refused, and no node has changed. A generated column may depend on a setting such as "        \
@@ -32,11 +36,16 @@ static const char by_session[] = NO_CHANGE "this connection has set. " CANNOT_SE
 static const char by_global[] =
     NO_CHANGE "SET GLOBAL has changed. " CANNOT_SEND
               "Put its value into the option file of each node, and restart this one";
+static const char by_other[] =
+    "Refused, and no node has changed. The open table may have another connection's value of a "
+    "setting such as div_precision_increment, on which a generated column may depend. Repeat the "
+    "statement";
 
 struct changer {
     struct changer *next;
     unsigned long connection_id;
     uint32_t traits;
+    char *path; /* as it was last read; NULL: it has not been */
 };
 
 static ls_mutex lock = LS_MUTEX_STATIC;
@@ -46,8 +55,11 @@ static atomic_bool has_changers;
 static _Atomic uint32_t of_globals;
 
 static atomic_bool was_any_set; /* by any statement since the start */
-/* The query id of this thread's statement, if its end must close a table. */
-static thread_local unsigned long long opener;
+/* The query ids of this thread's statements. */
+static thread_local struct {
+    unsigned long long opener; /* its end must close a table; 0: none */
+    unsigned long long locker; /* the last one that has locked any table */
+} statements;
 
 /* ---- what a text sets ---- */
 
@@ -80,7 +92,12 @@ static bool may_be_read(const struct ls_lexer *name)
         }
     }
     /* An alias, and those of a server that cannot list its variables. */
-    return ls_lexer_is(name, "old|old_mode|old_passwords|default_regex_flags|default_week_format");
+    return ls_lexer_is(name, "old|old_mode|default_week_format");
+}
+
+static const struct ls_variable *path_variable(void)
+{
+    return ls_variables_find(ls_variables_list(), LS_SETTINGS_PATH);
 }
 
 static void note_name(void *ctx, const struct ls_lexer *name, enum ls_assignment_scope scope)
@@ -89,11 +106,15 @@ static void note_name(void *ctx, const struct ls_lexer *name, enum ls_assignment
 
     if ((scope & r->scopes) != 0 && ls_lexer_is(name, "max_statement_time")) {
         r->traits |= TIME_LIMIT;
+    } else if ((scope & r->scopes) != 0 && ls_lexer_is(name, LS_SETTINGS_PATH)) {
+        r->traits |= path_variable() != NULL ? NEW_PATH : 0;
     } else if ((scope & r->scopes) != 0) {
-        r->traits |= ls_lexer_is(name, "div_precision_increment") ? LS_TRAIT_DIVIDING_COLUMN
-                     : may_be_read(name)                          ? LS_TRAIT_SETTING_COLUMN
-                     : may_shape_table(name)                      ? NEW_TABLE
-                                                                  : 0;
+        const uint32_t kept = ls_formula_settings_trait_of(name);
+
+        r->traits |= kept != 0               ? kept | KEPT
+                     : may_be_read(name)     ? LS_TRAIT_SETTING_COLUMN
+                     : may_shape_table(name) ? NEW_TABLE
+                                             : 0;
     }
 }
 
@@ -102,7 +123,7 @@ static uint32_t set_in(const char *text, size_t len, bool is_one, unsigned scope
     struct reading r = {.scopes = scopes};
 
     ls_assignments_each(&(struct ls_sql_text){text, len, 0}, is_one, note_name, &r);
-    if ((r.traits & ~(NEW_TABLE | TIME_LIMIT)) != 0) {
+    if ((r.traits & ~(NEW_TABLE | TIME_LIMIT | NEW_PATH)) != 0) {
         atomic_store(&was_any_set, true);
     }
     return r.traits;
@@ -129,7 +150,8 @@ static void note_global(void *ctx, const struct ls_own_row *row)
 static uint32_t confirm_globals(uint32_t traits)
 {
     static const char head[] = "SELECT variable_name FROM information_schema.system_variables "
-                               "WHERE global_value_origin = 'SQL' AND variable_name IN ('OLD'";
+                               "WHERE global_value_origin = 'SQL' AND variable_name IN "
+                               "('OLD', 'CHARACTER_SET_COLLATIONS'";
     struct reading r = {.scopes = LS_SET_GLOBAL};
     struct ls_edit query = {};
 
@@ -137,7 +159,7 @@ static uint32_t confirm_globals(uint32_t traits)
         return traits;
     }
     ls_edit_append(&query, head, strlen(head));
-    ls_variables_append_names(&query, LS_SETTINGS_OF_SESSION);
+    ls_variables_append_names(&query, ls_variables_list(), LS_SETTINGS_OF_SESSION);
     ls_edit_append(&query, ")", 1);
     const unsigned error = ls_local_sql_ask(query.text, LS_PATIENT, note_global, &r);
     free(query.text);
@@ -196,10 +218,95 @@ void ls_changed_settings_forget(unsigned long connection_id)
     struct changer **at = find(connection_id), *c = *at;
     if (c != NULL) {
         *at = c->next;
+        free(c->path);
         free(c);
     }
     atomic_store(&has_changers, changers != NULL);
     ls_mutex_unlock(&lock);
+}
+
+/* ---- the path ---- */
+
+/* Returns a copy of the path that was last read, or NULL. */
+static char *known_path(void)
+{
+    const unsigned long id = ls_server_connection_id();
+
+    ls_mutex_lock(&lock);
+    const struct changer *c = *find(id);
+    char *path = c != NULL && c->path != NULL ? ls_strdup(c->path) : NULL;
+    ls_mutex_unlock(&lock);
+    return path;
+}
+
+/* After SET GLOBAL a session has the former value or the new one. */
+static bool has_unread_path(void)
+{
+    if ((of_session() & NEW_PATH) != 0) {
+        return true;
+    }
+    if ((atomic_load(&of_globals) & NEW_PATH) == 0) {
+        return false;
+    }
+    char *path = known_path();
+    const bool is_unread = path == NULL;
+    free(path);
+    return is_unread;
+}
+
+/* NULL marks it as unread. */
+static void store_path(const char *path)
+{
+    const unsigned long id = ls_server_connection_id();
+
+    add_to_session(NEW_PATH);
+    ls_mutex_lock(&lock);
+    struct changer *c = *find(id);
+    free(c->path);
+    c->path = path != NULL ? ls_strdup(path) : NULL;
+    c->traits &= path != NULL ? ~NEW_PATH : UINT32_MAX;
+    ls_mutex_unlock(&lock);
+}
+
+static void take_path(void *path, const struct ls_own_row *row)
+{
+    *(char **)path = ls_strdup(row->values[0] != NULL ? row->values[0] : "");
+}
+
+/* The server orders a view, routine or trigger while it holds locks, which a query would release.
+ * So the session is read before its statement begins. That query begins a statement too. */
+static void read_path(const char *text, size_t len)
+{
+    static const char query[] = "SET STATEMENT wsrep_sync_wait = 0 FOR "
+                                "SELECT CAST(@@SESSION.`" LS_SETTINGS_PATH "` AS BINARY) LIMIT 1";
+    struct ls_lexer s = ls_lexer_begin(&(struct ls_sql_text){text, len, 0});
+    char *path = NULL;
+
+    if (has_unread_path() && !ls_server_holds_table_locks() && ls_own_session_known() &&
+        ls_lexer_seek(&s, "CREATE|ALTER|EXECUTE")) {
+        (void)ls_own_session_query_here(query, take_path, (void *)&path);
+        store_path(path);
+        free(path);
+    }
+}
+
+char *ls_changed_settings_path(void)
+{
+    const struct ls_variable *v = path_variable();
+    struct ls_variable_values global = {};
+
+    if (v == NULL || has_unread_path()) {
+        return NULL;
+    }
+    char *path = known_path();
+    if (path == NULL &&
+        ls_variables_read(&(struct ls_variables){1, (struct ls_variable *)v}, LS_VARIABLES_GLOBAL,
+                          v->kind, &global) &&
+        global.count > 0) {
+        path = ls_strdup(global.of[0]);
+    }
+    ls_variable_values_free(&global);
+    return path;
 }
 
 /* ---- the events ---- */
@@ -231,6 +338,7 @@ void ls_changed_settings_begin(const char *text, size_t len)
     const uint32_t for_any = set_in(text, len, false, LS_SET_PROGRAM | LS_SET_STATEMENT);
 
     drop_gtid();
+    read_path(text, len);
     add_to_session(for_any & TIME_LIMIT);
     if ((for_any & ~TIME_LIMIT) != 0) {
         struct ls_lexer s = ls_lexer_begin(&(struct ls_sql_text){text, len, 0});
@@ -263,20 +371,62 @@ bool ls_changed_settings_concern_reads(void)
 
 const char *ls_changed_settings_lock(unsigned long long query_id, uint32_t traits, bool writes)
 {
-    if ((traits & (LS_TRAIT_DIVIDING_COLUMN | LS_TRAIT_SETTING_COLUMN)) == 0 ||
-        (traits & (LS_TRAIT_STORED_COLUMN | LS_TRAIT_VIRTUAL_INDEX)) == 0) {
+    const uint32_t read = ls_formula_tables_settings(traits);
+
+    statements.locker = query_id;
+    if (read == 0) {
         return NULL;
     }
-    const uint32_t for_statement = set_for_statement() & traits;
+    const bool may_be_foreign = ls_formula_tables_note_use();
+    const uint32_t for_statement = set_for_statement();
+    const uint32_t changed = for_statement | of_session() | atomic_load(&of_globals);
 
-    if (((for_statement | of_session()) & traits) != 0) {
-        opener = query_id;
+    if (may_be_foreign || ((changed & KEPT) != 0 && (changed & read) != 0)) {
+        statements.opener = query_id;
     }
-    return writes && for_statement != 0 ? by_session : NULL;
+    return !writes                       ? NULL
+           : (for_statement & read) != 0 ? by_session
+           : may_be_foreign              ? by_other
+                                         : NULL;
 }
 
-/* An open table keeps the precision and the compiled patterns of the session that has opened it,
- * also for later ones and for appliers. This FLUSH closes the unused tables, and waits for none. */
+/* Whether the statement is known to have opened no table that it has not locked. One that is only
+ * prepared locks none. */
+static bool has_reported_tables(unsigned long long query_id, const char *text, size_t len)
+{
+    struct ls_lexer s = ls_lexer_begin(&(struct ls_sql_text){text, len, 0});
+
+    if (ls_lexer_is(&s, "BEGIN|START TRANSACTION|COMMIT|ROLLBACK|SAVEPOINT|RELEASE|USE|"
+                        "SHOW GLOBAL|SHOW SESSION|SHOW STATUS|SHOW VARIABLES|SHOW WARNINGS")) {
+        return true;
+    }
+    if (statements.locker < query_id) {
+        return ls_lexer_is(&s, "SET|SELECT|DO") && !ls_lexer_seek(&s, "FROM|FOR");
+    }
+    return ls_lexer_is(&s, "SELECT|WITH|INSERT|REPLACE|UPDATE|DELETE") &&
+           !ls_lexer_seek(&s, "information_schema|`information_schema`|sys|`sys`");
+}
+
+/* An open table keeps the settings of the session that has opened it, also for later ones and for
+ * appliers (formula_settings.h). */
+static void close_opened(unsigned long long query_id, const char *text, size_t len, bool has_failed)
+{
+    /* A trigger's statements have later ids. */
+    const bool has_opened = statements.opener != 0 && query_id <= statements.opener;
+    const uint32_t changed = atomic_load(&was_any_set)
+                                 ? of_session() | atomic_load(&of_globals) |
+                                       set_in(text, len, true, LS_SET_STATEMENT | LS_SET_PROGRAM)
+                                 : 0;
+
+    if (has_opened) {
+        statements.opener = 0;
+    }
+    if (has_opened ||
+        ((changed & KEPT) != 0 && (has_failed || !has_reported_tables(query_id, text, len)))) {
+        ls_formula_tables_note_foreign();
+    }
+}
+
 void ls_changed_settings_end(unsigned long long query_id, const char *text, size_t len,
                              bool has_failed)
 {
@@ -285,10 +435,7 @@ void ls_changed_settings_end(unsigned long long query_id, const char *text, size
     if ((global & ~TIME_LIMIT) != 0) {
         atomic_fetch_or(&of_globals, confirm_globals(global));
     }
-    if (query_id <= opener && opener != 0) { /* a trigger's statements have later ids */
-        opener = 0;
-        (void)ls_local_sql_ask("FLUSH LOCAL TABLES", LS_HURRIED, NULL, NULL);
-    }
+    close_opened(query_id, text, len, has_failed);
 }
 
 const char *ls_changed_settings_refusal(uint32_t traits)

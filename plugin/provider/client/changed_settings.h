@@ -1,7 +1,7 @@
 /* Follows the SET statements on a node without patches, which cannot read a session while that
  * writes. Appliers compute generated columns again, and get the node's global settings for that
  * (row_settings.h). So a write is refused if a column may read a setting that has left that value.
- * It also follows the time limit and the GTID domain of each session.
+ * It also follows the time limit, the path and the GTID domain of each session.
  *
  * All functions but the last are about this thread's connection, which must be a client's. */
 #ifndef LS_PROVIDER_CLIENT_CHANGED_SETTINGS_H
@@ -25,6 +25,10 @@ const char *ls_changed_settings_refusal(uint32_t traits);
 bool ls_changed_settings_shape_table(void);
 /* Whether the tables that a statement only reads can matter now. */
 bool ls_changed_settings_concern_reads(void);
+
+/* Returns the session's value of LS_SETTINGS_PATH for free(), on a server that has it. NULL: it has
+ * been set since the node could last read it. */
+char *ls_changed_settings_path(void);
 
 /* Its TOI statement fails, which leaves the session in the cluster's GTID domain. */
 void ls_changed_settings_note_failed_ddl(void);

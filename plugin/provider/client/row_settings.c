@@ -6,6 +6,7 @@
 #include "plugin/provider/ddl/session_settings.h"
 #include "plugin/provider/mariadb/formats/rewrite.h"
 #include "plugin/provider/mariadb/hooks/failed_statement.h"
+#include "plugin/provider/mariadb/server/session/formula_settings.h"
 #include "plugin/provider/mariadb/server/session/session.h"
 #include "plugin/provider/mariadb/server/session/variables.h"
 #include "plugin/provider/mariadb/server/session/zone_name.h"
@@ -37,17 +38,14 @@ static void *make_event(const char *zone, struct ls_piece record, size_t *size)
 static void *make_carrier(size_t *size)
 {
     const char *zone = ls_session_time_zone();
-    struct ls_piece record = {};
+    const struct ls_edit record =
+        zone != NULL ? ls_formula_settings_record(LS_SETTINGS_OLDER_MAX) : (struct ls_edit){};
 
-    void *bytes = zone != NULL ? ls_variables_record(LS_SETTINGS_OF_EXPRESSIONS,
-                                                     LS_SETTINGS_OLDER_MAX, &record.len)
-                               : NULL;
-    if (bytes == NULL) {
+    if (record.len == 0) {
         return NULL;
     }
-    record.data = bytes;
-    void *event = make_event(zone, record, size);
-    free(bytes);
+    void *event = make_event(zone, (struct ls_piece){record.text, record.len}, size);
+    free(record.text);
     return event;
 }
 
@@ -86,16 +84,18 @@ static bool note_at(struct ls_trx_rows *rows, size_t at)
 static struct ls_piece global_record(void)
 {
     static ls_mutex lock = LS_MUTEX_STATIC;
-    static struct ls_piece known;
+    static struct ls_edit known;
+    const struct ls_variables *all = ls_variables_list();
     struct ls_variable_values values = {};
 
     ls_mutex_lock(&lock);
     if (known.len == 0 &&
-        ls_variables_read(LS_VARIABLES_GLOBAL, LS_SETTINGS_OF_EXPRESSIONS, &values)) {
-        known.data = ls_settings_encode(ls_variables_list(), &values, LS_SETTINGS_OF_EXPRESSIONS,
-                                        LS_SETTINGS_OLDER_MAX, &known.len);
+        ls_variables_read(all, LS_VARIABLES_GLOBAL, LS_SETTINGS_OF_EXPRESSIONS, &values)) {
+        known = ls_settings_begin(LS_SETTINGS_OF_EXPRESSIONS);
+        ls_settings_encode(&known, all, &values, LS_SETTINGS_OLDER_MAX);
     }
-    const struct ls_piece record = known.len > 0 ? known : (struct ls_piece){"", 1};
+    const struct ls_piece record =
+        known.len > 0 ? (struct ls_piece){known.text, known.len} : (struct ls_piece){"", 1};
     ls_mutex_unlock(&lock);
     ls_variable_values_free(&values);
     return record;
@@ -139,8 +139,7 @@ static void note_unreadable(struct ls_trx_rows *rows, const struct ls_table_trai
     if (rows->unsent == NULL && ls_table_has(table, LS_TRAIT_ZONED_COLUMN)) {
         note_zone(rows);
     }
-    if (rows->unsent == NULL &&
-        ls_table_has(table, LS_TRAIT_DIVIDING_COLUMN | LS_TRAIT_SETTING_COLUMN)) {
+    if (rows->unsent == NULL && ls_table_has(table, LS_TRAITS_OF_SETTINGS)) {
         rows->unsent = ls_changed_settings_refusal(table->has);
         if (rows->settings_count == 0) {
             note_for_all(rows, NULL);

@@ -55,7 +55,9 @@ static void *add_variables(const void *events, size_t size, const struct ls_sql_
     if (command == LS_COMMAND_ALTER_TABLE || command == LS_COMMAND_ROWS) {
         v.has_microseconds = ls_session_microseconds(&v.microseconds);
     }
-    if (map != NULL && ls_charsets_may_default(text)) {
+    /* A rebuild computes generated columns again, and those may name a character set. */
+    if (map != NULL && (ls_charsets_may_default(text) || command == LS_COMMAND_ALTER_TABLE ||
+                        command == LS_COMMAND_MAINTAIN)) {
         v.collations.len = ls_statement_session_encode_collations(map, collations);
     }
     return ls_rewrite_variables(events, size, &v, copy_size);
@@ -148,8 +150,10 @@ static void list_unusual(struct ls_edit *list, const struct ls_sql_text *text)
     if ((command == LS_COMMAND_CREATE_TABLE || command == LS_COMMAND_ALTER_TABLE ||
          command == LS_COMMAND_ROWS || ls_session_creates_sequence() ||
          ls_sql_is_on_accounts(text)) &&
-        ls_variables_read(LS_VARIABLES_SESSION, LS_SETTINGS_OF_SESSION, &session) &&
-        ls_variables_read(LS_VARIABLES_GLOBAL, LS_SETTINGS_OF_SESSION, &global)) {
+        ls_variables_read(ls_variables_list(), LS_VARIABLES_SESSION, LS_SETTINGS_OF_SESSION,
+                          &session) &&
+        ls_variables_read(ls_variables_list(), LS_VARIABLES_GLOBAL, LS_SETTINGS_OF_SESSION,
+                          &global)) {
         ls_settings_append_unusual(list, ls_variables_list(), &session, &global);
     }
     ls_variable_values_free(&session);
@@ -277,24 +281,34 @@ static void adapt_text(struct events *e, struct ls_sql_text text, const uint64_t
     }
 }
 
-static void *make_record(struct ls_provider *p, struct ls_piece *out)
+static size_t record_limit(struct ls_provider *p)
 {
-    const bool has_older = ls_node_format(p) < LS_FORMAT_SETTINGS;
-    void *record = ls_variables_record(
-        LS_SETTINGS_ALL, has_older ? LS_SETTINGS_OLDER_MAX : LS_REWRITE_SETTINGS_MAX, &out->len);
+    return ls_node_format(p) < LS_FORMAT_SETTINGS ? LS_SETTINGS_OLDER_MAX : LS_REWRITE_SETTINGS_MAX;
+}
 
-    out->data = record;
+/* The server's own variables come first, so that those of plugins cannot displace them. */
+static struct ls_edit make_record(struct ls_provider *p, const char *path)
+{
+    struct ls_edit record = ls_variables_record(LS_SETTINGS_ALL, record_limit(p));
+
+    if (path != NULL && record.len > 0) {
+        ls_settings_put(&record, LS_SETTINGS_PATH, path, record_limit(p));
+    }
+    if (ls_settings_reach_plugins(ls_session_command())) {
+        ls_variables_record_plugins(&record, record_limit(p));
+    }
     return record;
 }
 
+/* Its table is in InnoDB, so no variable of a plugin matters. */
 void *ls_session_settings_add_record(struct ls_provider *p, const void *events, size_t size,
                                      size_t *copy_size)
 {
-    struct ls_piece piece = {};
-    void *record = make_record(p, &piece);
-    void *copy = record != NULL ? ls_rewrite_settings(events, size, piece, copy_size) : NULL;
+    const struct ls_edit record = ls_variables_record(LS_SETTINGS_ALL, record_limit(p));
+    const struct ls_piece piece = {record.text, record.len};
+    void *copy = record.len > 0 ? ls_rewrite_settings(events, size, piece, copy_size) : NULL;
 
-    free(record);
+    free(record.text);
     return copy;
 }
 
@@ -336,19 +350,19 @@ bool ls_session_settings_refuse(void)
 }
 
 void *ls_session_settings_attach(struct ls_provider *p, const void *events, size_t size,
-                                 const char *zone, const uint64_t *mode_in_force, size_t *copy_size)
+                                 const char *zone, const char *path, const uint64_t *mode_in_force,
+                                 size_t *copy_size)
 {
     struct ls_rewrite_query query = {.text = {"", 0, 0}};
     const bool has_text = ls_rewrite_read(events, size, &query);
     struct events e = {};
-    struct ls_piece piece = {};
-    void *record = has_text ? make_record(p, &piece) : NULL;
+    const struct ls_edit record = has_text ? make_record(p, path) : (struct ls_edit){};
 
     e.bytes = add_variables(events, size, &query.text, &e.size);
     if (has_text) {
         /* An older applier still needs the client's SET STATEMENT. */
         adapt_text(&e, query.text, mode_in_force,
-                   record != NULL && (*(uint8_t *)record & LS_SETTINGS_OF_SESSION) != 0 &&
+                   record.len > 0 && (record.text[0] & LS_SETTINGS_OF_SESSION) != 0 &&
                        ls_node_format(p) >= LS_FORMAT_SETTINGS);
     }
     if (ls_session_creates_table() && ls_rewrite_has_prelude(e.bytes, e.size)) {
@@ -359,11 +373,12 @@ void *ls_session_settings_attach(struct ls_provider *p, const void *events, size
         void *copy = ls_rewrite_time_zone(e.bytes, e.size, zone, &size);
         replace(&e, copy, size);
     }
-    if (record != NULL) {
-        void *copy = ls_rewrite_settings(e.bytes, e.size, piece, &size);
+    if (record.len > 0) {
+        void *copy =
+            ls_rewrite_settings(e.bytes, e.size, (struct ls_piece){record.text, record.len}, &size);
         replace(&e, copy, size);
     }
-    free(record);
+    free(record.text);
     free(query.memory);
     *copy_size = e.size;
     return e.bytes;

@@ -12,10 +12,11 @@
 struct ls_provider;
 
 /* For the statement of this thread's connection. Returns a copy of its events, for free(). zone: as
- * for ls_rewrite_time_zone(); NULL: none. mode_in_force: the sql_mode of its execution, if the
- * events have that of its PREPARE; else NULL. */
+ * for ls_rewrite_time_zone(); NULL: none. path: that of a session which cannot be read here, or
+ * NULL. mode_in_force: the sql_mode of its execution, if the events have that of its PREPARE; else
+ * NULL. */
 void *ls_session_settings_attach(struct ls_provider *p, const void *events, size_t size,
-                                 const char *zone, const uint64_t *mode_in_force,
+                                 const char *zone, const char *path, const uint64_t *mode_in_force,
                                  size_t *copy_size);
 
 /* The same for the event of a CREATE TABLE ... SELECT, whose text stays. NULL: no setting can be

@@ -15,13 +15,27 @@
 
 enum { DIGITS, MODE, TABLE, FORMAT };
 
+#define VARIABLE(name, type, stock, members, kind) {name, type, stock, members, kind, NULL}
+
 static const struct ls_variables all = {
     4,
-    {[DIGITS] = {"div_precision_increment", "INT", "4", "", LS_SETTINGS_OF_EXPRESSIONS},
-     [MODE] = {"old_mode", "SET", "A", "A,B", LS_SETTINGS_OF_EXPRESSIONS},
-     [TABLE] = {"innodb_ft_user_stopword_table", "VARCHAR", "", "", LS_SETTINGS_OF_STATEMENTS},
-     [FORMAT] = {"innodb_default_row_format", "ENUM", "dynamic", "compact,dynamic",
-                 LS_SETTINGS_OF_SERVER}}};
+    (struct ls_variable[]){
+        [DIGITS] = VARIABLE("div_precision_increment", "INT", "4", "", LS_SETTINGS_OF_EXPRESSIONS),
+        [MODE] = VARIABLE("old_mode", "SET", "A", "A,B", LS_SETTINGS_OF_EXPRESSIONS),
+        [TABLE] =
+            VARIABLE("innodb_ft_user_stopword_table", "VARCHAR", "", "", LS_SETTINGS_OF_STATEMENTS),
+        [FORMAT] = VARIABLE("innodb_default_row_format", "ENUM", "dynamic", "compact,dynamic",
+                            LS_SETTINGS_OF_SERVER)}};
+
+static void *encode(const struct ls_variables *list, const struct ls_variable_values *values,
+                    size_t *size)
+{
+    struct ls_edit record = ls_settings_begin(LS_SETTINGS_OF_SESSION);
+
+    ls_settings_encode(&record, list, values, LS_REWRITE_SETTINGS_MAX);
+    *size = record.len;
+    return record.text;
+}
 
 static void an_unknown_variable_travels(void **state)
 {
@@ -37,9 +51,9 @@ static void an_unknown_variable_travels(void **state)
 
 static void a_record_implies_the_defaults_of_its_kinds(void **state)
 {
-    const struct ls_variable_values values = {{"4", "", "d/t", "compact"}};
+    const struct ls_variable_values values = {4, (char *[]){"4", "", "d/t", "compact"}};
     struct ls_piece record = {};
-    void *bytes = ls_settings_encode(&all, &values, LS_SETTINGS_OF_SESSION, 100, &record.len);
+    void *bytes = encode(&all, &values, &record.len);
 
     record.data = bytes;
     assert_string_equal(ls_settings_value(record, &all.list[DIGITS]), "4");
@@ -60,11 +74,13 @@ static void a_record_implies_the_defaults_of_its_kinds(void **state)
 /* Or the other nodes would create a table that the origin cannot. */
 static void an_engine_that_creates_no_table_travels(void **state)
 {
-    static const struct ls_variables engine = {
-        1, {{"default_storage_engine", "VARCHAR", "InnoDB", "", LS_SETTINGS_OF_STATEMENTS}}};
-    const struct ls_variable_values session = {{"SEQUENCE"}}, global = {{"InnoDB"}};
+    const struct ls_variables engine = {
+        1, (struct ls_variable[]){VARIABLE("default_storage_engine", "VARCHAR", "InnoDB", "",
+                                           LS_SETTINGS_OF_STATEMENTS)}};
+    const struct ls_variable_values session = {1, (char *[]){"SEQUENCE"}},
+                                    global = {1, (char *[]){"InnoDB"}};
     struct ls_piece record = {};
-    void *bytes = ls_settings_encode(&engine, &session, LS_SETTINGS_OF_SESSION, 100, &record.len);
+    void *bytes = encode(&engine, &session, &record.len);
 
     record.data = bytes;
     assert_string_equal(ls_settings_value(record, &engine.list[0]), "SEQUENCE");
@@ -101,7 +117,8 @@ static void a_value_becomes_one_literal_that_this_server_takes(void **state)
 
 static void a_name_may_be_a_keyword(void **state)
 {
-    const struct ls_variable v = {"current_user", "INT", "0", "", LS_SETTINGS_OF_EXPRESSIONS};
+    const struct ls_variable v =
+        VARIABLE("current_user", "INT", "0", "", LS_SETTINGS_OF_EXPRESSIONS);
     struct ls_edit list = {};
 
     assert_true(ls_settings_append(&list, &v, "1"));
@@ -112,11 +129,20 @@ static void a_name_may_be_a_keyword(void **state)
 /* MariaDB 12 reports no default for it, and takes no NULL. */
 static void a_series_without_a_path_has_the_default_one(void **state)
 {
-    const struct ls_variable path = {"path", "VARCHAR", (char *)ls_settings_stock_of("path", ""),
-                                     "", ls_settings_kind_of("path", true)};
+    const struct ls_variable path = {"path",
+                                     "VARCHAR",
+                                     (char *)ls_settings_stock_of("path", ""),
+                                     "",
+                                     ls_settings_kind_of("path", true),
+                                     NULL};
 
     assert_string_equal(ls_settings_value((struct ls_piece){"\3", 1}, &path), "CURRENT_SCHEMA");
     assert_null(ls_settings_value((struct ls_piece){"\1", 1}, &path)); /* no row depends on it */
+
+    struct ls_edit list = {};
+    assert_true(ls_settings_append(&list, &path, ""));
+    assert_string_equal(list.text, "`path`=_utf8mb4 X''");
+    free(list.text);
 }
 
 static void a_record_leaves_its_event_as_it_was(void **state)

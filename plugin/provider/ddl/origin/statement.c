@@ -17,6 +17,7 @@
 #include "plugin/provider/ddl/origin/parse_mode.h"
 #include "plugin/provider/ddl/origin/passwords.h"
 #include "plugin/provider/ddl/origin/premises.h"
+#include "plugin/provider/ddl/origin/stored_path.h"
 #include "plugin/provider/ddl/origin/table_fence.h"
 #include "plugin/provider/ddl/origin/unable.h"
 #include "plugin/provider/ddl/origin/unknown_session.h"
@@ -82,10 +83,12 @@ static enum ls_rc add_with_session(struct ls_provider *p, struct ls_trx *toi,
                                    const wsrep_buf_t *action, const uint64_t *mode_in_force)
 {
     const char *zone = ls_session_time_zone();
+    char *path = ls_stored_path_to_send();
     size_t size = 0;
 
     void *events =
-        ls_session_settings_attach(p, action->ptr, action->len, zone, mode_in_force, &size);
+        ls_session_settings_attach(p, action->ptr, action->len, zone, path, mode_in_force, &size);
+    free(path);
     enum ls_rc rc = ls_ws_add_data(toi->builder, events, size, true);
     free(events);
     return rc;
@@ -508,7 +511,7 @@ static bool examine(struct ls_provider *p, const struct request *r)
     if (r->action_count > 0 && ls_unsafe_refuses(p, r->keys, r->key_count, r->action, &again)) {
         return false;
     }
-    if (ls_session_settings_refuse()) {
+    if (ls_stored_path_refuses() || ls_session_settings_refuse()) {
         return false;
     }
     ls_evidence_before(p, r->keys, r->key_count, again, &local);

@@ -236,6 +236,8 @@ static uint32_t settings_read_by(const char *text, size_t len)
          ls_lexer_next(&s)) {
         if (ls_lexer_is_mark(&s, '/')) {
             traits |= LS_TRAIT_DIVIDING_COLUMN;
+        } else if (ls_lexer_is(&s, "USING|CHARSET") || *s.at == '_') { /* as in _latin1'a' */
+            traits |= LS_TRAIT_COLLATING_COLUMN;
         } else if (ls_lexer_is(&s, "REGEXP|RLIKE") ||
                    (ls_sql_call_at(&s).traits & ~(unsigned)LS_FN_ZONE) != 0) {
             traits |= LS_TRAIT_SETTING_COLUMN;

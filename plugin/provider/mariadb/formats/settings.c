@@ -57,6 +57,67 @@ static const char in_every_series[] =
 static const char seldom_changed[] =
     "default_* div_precision_increment enforce_storage_engine old_* system_versioning_* ";
 
+void ls_variables_add(struct ls_variables *all, const struct ls_variable *v)
+{
+    all->list = ls_resize_array(all->list, all->count + 1, sizeof(*v));
+    all->list[all->count++] = (struct ls_variable){ls_strdup(v->name),
+                                                   ls_strdup(v->type),
+                                                   ls_strdup(v->stock),
+                                                   ls_strdup(v->members),
+                                                   v->kind,
+                                                   v->found};
+}
+
+void ls_variables_free(struct ls_variables *all)
+{
+    for (size_t i = 0; i < all->count; i++) {
+        free(all->list[i].name);
+        free(all->list[i].type);
+        free(all->list[i].stock);
+        free(all->list[i].members);
+    }
+    free(all->list);
+    *all = (struct ls_variables){};
+}
+
+const struct ls_variable *ls_variables_find(const struct ls_variables *all, const char *name)
+{
+    for (size_t i = 0; i < all->count; i++) {
+        if (strcmp(all->list[i].name, name) == 0) {
+            return &all->list[i];
+        }
+    }
+    return NULL;
+}
+
+const char *ls_variable_value(const struct ls_variable_values *v, size_t i)
+{
+    return i < v->count ? v->of[i] : NULL;
+}
+
+void ls_variable_values_set(struct ls_variable_values *v, size_t i, const char *text)
+{
+    char *copy = text != NULL ? ls_strdup(text) : NULL;
+
+    if (i >= v->count) {
+        v->of = (char **)ls_resize_array((void *)v->of, i + 1, sizeof(*v->of));
+        while (v->count <= i) {
+            v->of[v->count++] = NULL;
+        }
+    }
+    free(v->of[i]);
+    v->of[i] = copy;
+}
+
+void ls_variable_values_free(struct ls_variable_values *v)
+{
+    for (size_t i = 0; i < v->count; i++) {
+        free(v->of[i]);
+    }
+    free((void *)v->of);
+    *v = (struct ls_variable_values){};
+}
+
 static bool is_listed(const char *list, const char *name)
 {
     char pattern[PATTERN_SIZE];
@@ -85,7 +146,7 @@ const char *ls_settings_stock_of(const char *name, const char *reported)
 {
     return strcmp(name, "default_storage_engine") == 0   ? "InnoDB"
            : strcmp(name, "enforce_storage_engine") == 0 ? ""
-           : strcmp(name, "path") == 0                   ? "CURRENT_SCHEMA"
+           : strcmp(name, LS_SETTINGS_PATH) == 0         ? "CURRENT_SCHEMA"
                                                          : reported;
 }
 
@@ -96,12 +157,26 @@ bool ls_settings_spare_new_table(const char *name)
                      name);
 }
 
-void ls_variable_values_free(struct ls_variable_values *v)
+bool ls_settings_is_known(const char *name)
 {
-    for (size_t i = 0; i < LS_SETTINGS_MAX; i++) {
-        free(v->of[i]);
-        v->of[i] = NULL;
-    }
+    return is_listed(in_every_series, name) || is_listed(of_statements, name) ||
+           is_listed(of_server, name) || strcmp(name, "block_encryption_mode") == 0;
+}
+
+bool ls_settings_reach_plugins(enum ls_command command)
+{
+    return command == LS_COMMAND_CREATE_TABLE || command == LS_COMMAND_ALTER_TABLE ||
+           command == LS_COMMAND_MAINTAIN || command == LS_COMMAND_TRUNCATE ||
+           command == LS_COMMAND_ROWS;
+}
+
+bool ls_settings_stores_path(const struct ls_statement *st)
+{
+    return st->target == LS_ON_VIEW
+               ? st->verb == LS_VERB_CREATE || st->verb == LS_VERB_ALTER
+               : st->verb == LS_VERB_CREATE &&
+                     (st->target == LS_ON_TRIGGER || st->target == LS_ON_FUNCTION ||
+                      st->target == LS_ON_PROCEDURE || st->target == LS_ON_PACKAGE);
 }
 
 static void append(struct ls_edit *list, const char *text)
@@ -109,45 +184,62 @@ static void append(struct ls_edit *list, const char *text)
     ls_edit_append(list, text, strlen(text));
 }
 
-void *ls_settings_encode(const struct ls_variables *all, const struct ls_variable_values *values,
-                         unsigned kinds, size_t most, size_t *size)
+struct ls_edit ls_settings_begin(unsigned kinds)
 {
     struct ls_edit record = {};
 
     ls_edit_append(&record, &(char){(char)kinds}, 1);
+    return record;
+}
+
+void ls_settings_put(struct ls_edit *record, const char *name, const char *value, size_t most)
+{
+    if (record->len + strlen(name) + sizeof("=") + strlen(value) <= most) {
+        append(record, name);
+        append(record, "=");
+        ls_edit_append(record, value, strlen(value) + 1);
+    }
+}
+
+/* Release 0.8.0 would take an omitted path for an empty one. */
+void ls_settings_encode(struct ls_edit *record, const struct ls_variables *all,
+                        const struct ls_variable_values *values, size_t most)
+{
     for (size_t i = 0; i < all->count; i++) {
         const struct ls_variable *v = &all->list[i];
-        const char *value = values->of[i];
+        const char *value = ls_variable_value(values, i);
 
-        /* Release 0.8.0 would take an omitted `path` for an empty one. */
-        if ((v->kind & kinds) != 0 && value != NULL &&
-            (strcmp(value, v->stock) != 0 || strcmp(v->name, "path") == 0) &&
-            record.len + strlen(v->name) + sizeof("=") + strlen(value) <= most) {
-            append(&record, v->name);
-            append(&record, "=");
-            ls_edit_append(&record, value, strlen(value) + 1);
+        if ((v->kind & (unsigned char)record->text[0]) != 0 && value != NULL &&
+            (strcmp(value, v->stock) != 0 || strcmp(v->name, LS_SETTINGS_PATH) == 0)) {
+            ls_settings_put(record, v->name, value, most);
         }
     }
-    *size = record.len;
-    return record.text;
+}
+
+const char *ls_settings_named(struct ls_piece record, const char *name)
+{
+    if (record.len == 0) {
+        return NULL;
+    }
+    const char *at = record.data, *end = at + record.len;
+    const size_t len = strlen(name);
+
+    for (const char *last; ++at < end && (last = memchr(at, '\0', (size_t)(end - at))) != NULL;
+         at = last) {
+        if (strncmp(at, name, len) == 0 && at[len] == '=') {
+            return at + len + 1;
+        }
+    }
+    return NULL;
 }
 
 const char *ls_settings_value(struct ls_piece record, const struct ls_variable *v)
 {
-    const char *at = record.data;
-    const size_t len = strlen(v->name);
-
-    if (record.len == 0 || ((unsigned char)*at & v->kind) == 0) {
+    if (record.len == 0 || (*(const uint8_t *)record.data & v->kind) == 0) {
         return NULL;
     }
-    const char *end = at + record.len;
-    for (const char *last; ++at < end && (last = memchr(at, '\0', (size_t)(end - at))) != NULL;
-         at = last) {
-        if (strncmp(at, v->name, len) == 0 && at[len] == '=') {
-            return at + len + 1;
-        }
-    }
-    return v->stock;
+    const char *named = ls_settings_named(record, v->name);
+    return named != NULL ? named : v->stock;
 }
 
 static bool consists_of(const char *text, const char *others)
@@ -189,12 +281,12 @@ static void append_members(struct ls_edit *out, const char *members, const char 
 
 /* A bare string has the connection's character set, and the server looks a storage engine up
  * without converting it, as from UTF-16. */
-static void append_text(struct ls_edit *out, const char *value)
+static void append_text(struct ls_edit *out, const char *name, const char *value)
 {
-    const bool is_plain = consists_of(value, "_/=,-");
+    const bool is_plain = value[0] != '\0' && consists_of(value, "_/=,-");
     char digits[3];
 
-    if (value[0] == '\0') {
+    if (value[0] == '\0' && strcmp(name, LS_SETTINGS_PATH) != 0) {
         append(out, "NULL");
         return;
     }
@@ -206,13 +298,15 @@ static void append_text(struct ls_edit *out, const char *value)
     append(out, "'");
 }
 
-/* Any other name may be a keyword. */
+/* A name that is not listed may be a keyword. */
 void ls_settings_append_name(struct ls_edit *text, const char *name)
 {
     const char *quote = is_listed(in_every_series, name) ? "" : "`";
 
     append(text, quote);
-    append(text, name);
+    for (; *name != '\0'; name++) {
+        ls_edit_append(text, *name == '`' ? "``" : name, *name == '`' ? 2 : 1);
+    }
     append(text, quote);
 }
 
@@ -232,7 +326,7 @@ bool ls_settings_append(struct ls_edit *list, const struct ls_variable *v, const
     if (has_members) {
         append_members(list, v->members, value);
     } else if (is_text) {
-        append_text(list, value);
+        append_text(list, v->name, value);
     } else {
         append(list, value);
     }
@@ -245,10 +339,10 @@ void ls_settings_append_unusual(struct ls_edit *list, const struct ls_variables 
 {
     for (size_t i = 0; i < all->count; i++) {
         const struct ls_variable *v = &all->list[i];
-        const char *own = session->of[i];
+        const char *own = ls_variable_value(session, i), *usual = ls_variable_value(global, i);
 
-        if (v->kind != LS_SETTINGS_OF_SERVER && own != NULL && global->of[i] != NULL &&
-            (strcmp(own, global->of[i]) != 0 ||
+        if (v->kind != LS_SETTINGS_OF_SERVER && own != NULL && usual != NULL &&
+            (strcmp(own, usual) != 0 ||
              (strcmp(own, v->stock) != 0 && is_listed(seldom_changed, v->name))) &&
             is_listed(in_every_series, v->name)) {
             (void)ls_settings_append(list, v, own);

@@ -8,7 +8,9 @@
 #ifndef LS_PROVIDER_MARIADB_FORMATS_SETTINGS_H
 #define LS_PROVIDER_MARIADB_FORMATS_SETTINGS_H
 
+#include "plugin/records/facts.h"
 #include "plugin/sql/edit.h"
+#include "plugin/sql/head.h"
 #include "wsrep/base/hash.h"
 
 /* The first format whose appliers all read a record. */
@@ -29,7 +31,10 @@ enum ls_settings_kind {
 
 #define LS_SETTINGS_OF_SESSION (LS_SETTINGS_OF_EXPRESSIONS | LS_SETTINGS_OF_STATEMENTS)
 #define LS_SETTINGS_ALL (LS_SETTINGS_OF_SESSION | LS_SETTINGS_OF_SERVER)
-#define LS_SETTINGS_MAX 128 /* variables */
+
+/* The variable by which MariaDB 12 finds routines. The server reads it while it parses, and stores
+ * it with each view, routine and trigger. */
+#define LS_SETTINGS_PATH "path"
 
 /* A row of information_schema.SYSTEM_VARIABLES. No text is NULL. */
 struct ls_variable {
@@ -38,22 +43,43 @@ struct ls_variable {
     char *stock;   /* see ls_settings_stock_of() */
     char *members; /* ENUM_VALUE_LIST */
     enum ls_settings_kind kind;
+    const void *found; /* the server's object, if that lasts and has been looked up */
 };
 
 struct ls_variables {
     size_t count;
-    struct ls_variable list[LS_SETTINGS_MAX];
+    struct ls_variable *list;
 };
 
-/* A text for each of such a list, for free(). NULL: it was not read. */
+/* Adds a copy of a variable to a list. */
+void ls_variables_add(struct ls_variables *all, const struct ls_variable *v);
+void ls_variables_free(struct ls_variables *all);
+/* Returns the variable of that name, or NULL. */
+const struct ls_variable *ls_variables_find(const struct ls_variables *all, const char *name);
+
+/* Texts for the variables of such a list, by their place in it. */
 struct ls_variable_values {
-    char *of[LS_SETTINGS_MAX];
+    size_t count;
+    char **of;
 };
 
+/* Returns NULL for a value that was not read. */
+const char *ls_variable_value(const struct ls_variable_values *v, size_t i);
+/* Stores a copy of the text. NULL removes the value. */
+void ls_variable_values_set(struct ls_variable_values *v, size_t i, const char *text);
 void ls_variable_values_free(struct ls_variable_values *v);
 
 /* Returns the kind of a variable that can be set, or 0 if it need not travel. */
 unsigned ls_settings_kind_of(const char *name, bool is_of_session);
+
+/* Whether the variable is known to be the server's own, and to take each value that it shows. */
+bool ls_settings_is_known(const char *name);
+
+/* Whether the variables of plugins can matter to such a statement: they are defaults of a storage
+ * engine's table options. */
+bool ls_settings_reach_plugins(enum ls_command command);
+/* Whether the statement stores LS_SETTINGS_PATH with its object. */
+bool ls_settings_stores_path(const struct ls_statement *st);
 
 /* Returns the default that a record implies, which must not depend on a node's configuration.
  * `reported` is its DEFAULT_VALUE. */
@@ -63,10 +89,15 @@ const char *ls_settings_stock_of(const char *name, const char *reported);
  */
 bool ls_settings_spare_new_table(const char *name);
 
-/* Returns a record, for free(), of the variables of these kinds. It omits those that would take it
- * above `most` bytes. */
-void *ls_settings_encode(const struct ls_variables *all, const struct ls_variable_values *values,
-                         unsigned kinds, size_t most, size_t *size);
+/* Begins a record that describes these kinds. Its text is for free(). */
+struct ls_edit ls_settings_begin(unsigned kinds);
+/* Adds a value to a record, unless that would take it above `most` bytes. */
+void ls_settings_put(struct ls_edit *record, const char *name, const char *value, size_t most);
+/* Adds those of the values that the record describes, and does not imply. */
+void ls_settings_encode(struct ls_edit *record, const struct ls_variables *all,
+                        const struct ls_variable_values *values, size_t most);
+/* Returns the value that a record names for this variable, or NULL. */
+const char *ls_settings_named(struct ls_piece record, const char *name);
 /* Returns the value that a record gives this variable, which may be its default. NULL: the record
  * does not describe its kind. */
 const char *ls_settings_value(struct ls_piece record, const struct ls_variable *v);

@@ -18,6 +18,7 @@
 #include "plugin/provider/mariadb/server/checks/row_faults.h"
 #include "plugin/provider/mariadb/server/locks/lock_holders.h"
 #include "plugin/provider/mariadb/server/locks/locked_handlers.h"
+#include "plugin/provider/mariadb/server/schema/formula_tables.h"
 #include "plugin/provider/mariadb/server/session/first_attempt.h"
 #include "plugin/provider/mariadb/server/session/isolation.h"
 #include "plugin/provider/mariadb/server/session/outsiders.h"
@@ -106,6 +107,9 @@ static void reserve_ids(void *handler, uint64_t offset, uint64_t step, uint64_t 
 static int lock(void *handler, void *connection, int type)
 {
     ls_slot_note(LS_SLOT_LOCK);
+    if (ls_formula_tables_refuse_lock(handler, type)) {
+        return LS_HA_ERR_INTERNAL_ERROR;
+    }
     ls_locking_reads_note_lock(handler, type);
     ls_row_search_forget(handler);
     ls_sequence_locks_end();
@@ -128,6 +132,9 @@ static int lock(void *handler, void *connection, int type)
 static int begin_statement(void *handler, void *connection, int type)
 {
     ls_slot_note(LS_SLOT_STATEMENT);
+    if (ls_formula_tables_refuse_statement(handler, type)) {
+        return LS_HA_ERR_INTERNAL_ERROR;
+    }
     ls_locking_reads_note_statement(handler, type);
     return ls_usual.begin_statement(handler, connection, type);
 }
@@ -141,6 +148,8 @@ static int extra(void *handler, int what)
         }
         ls_sequence_locks_open(handler);
         ls_own_time_note_open();
+    } else if (what == LS_HA_EXTRA_NO_READCHECK) {
+        ls_formula_tables_note_open(handler);
     } else if (what == LS_HA_EXTRA_NO_IGNORE_DUP_KEY) {
         ls_failed_creation_note_last_row(handler);
     }

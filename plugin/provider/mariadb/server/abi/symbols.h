@@ -297,6 +297,9 @@ typedef void ls_server_error_handler(unsigned code, const char *text, unsigned l
     FN(LS_FOR_SAFETY, unlock_share, "_Z16tdc_unlock_shareP11TDC_element", void, void *share)       \
     FN(LS_FOR_SAFETY, close_unused, "_ZN11TDC_element12flush_unusedEb", void, void *share,         \
        bool outdates)                                                                              \
+    /* a table keeps the settings under which it was opened */                                     \
+    FN(LS_FOR_SAFETY, outdate_table, "_ZN5TABLE21mark_table_for_reopenEv", void,                   \
+       const void *table)                                                                          \
     /* the server's SQL service for plugins */                                                     \
     VAR(LS_FOR_SAFETY, sql, "sql_service_handler", const struct ls_sql_service)                    \
     FN(0, error_number, "thd_get_error_number", int, void *thd) /* for `status` */                 \

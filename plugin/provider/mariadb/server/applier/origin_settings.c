@@ -3,15 +3,23 @@
 #include "plugin/provider/mariadb/server/applier/origin_settings.h"
 
 #include "plugin/provider/mariadb/formats/rewrite.h"
+#include "plugin/provider/mariadb/server/abi/server.h"
+#include "plugin/provider/mariadb/server/applier/unknown_variables.h"
+#include "plugin/provider/mariadb/server/schema/formula_tables.h"
+#include "plugin/provider/mariadb/server/session/formula_settings.h"
 #include "plugin/provider/mariadb/server/session/parser_session.h"
 #include "plugin/provider/mariadb/server/session/session.h"
 #include "plugin/provider/mariadb/server/session/variables.h"
+#include "plugin/provider/mariadb/server/sql/own_session.h"
 
+#include "certification/traits/traits.h"
 #include "plugin/binlog/write.h"
 #include "plugin/sql/charsets.h"
+#include "plugin/sql/command.h"
 #include "plugin/sql/head.h"
 #include "wsrep/base/alloc.h"
 #include "wsrep/base/assert.h"
+#include "wsrep/base/logger.h"
 #include "wsrep/os/spill.h"
 #include "wsrep/writeset/writeset.h"
 
@@ -34,33 +42,74 @@ enum session {
     SESSION_WORTH_A_QUERY,
 };
 
-/* own: the SET STATEMENT that the text has already. */
-static void list_differences(struct ls_edit *list, struct ls_piece record, enum session known,
-                             struct ls_lexer own)
-{
-    const struct ls_variables *all = ls_variables_list();
-    const unsigned kinds = *(const uint8_t *)record.data & LS_SETTINGS_OF_SESSION;
-    struct ls_variable_values session = {};
+struct comparison {
+    struct ls_piece record;
+    enum session known;
+    struct ls_lexer own; /* the SET STATEMENT that the text has already */
+};
 
-    if (all->count == 0) {
-        ls_settings_append_blindly(list, record);
-    }
-    if (kinds != 0 && all->count > 0 && known != SESSION_UNKNOWN &&
-        !ls_variables_read(LS_VARIABLES_SESSION, kinds, &session) &&
-        known == SESSION_WORTH_A_QUERY) {
-        ls_variables_read_initial(kinds, &session);
+/* Returns the values that the session lacks, and that this server takes. */
+static struct ls_variable_values find_differences(const struct ls_variables *all,
+                                                  const struct comparison *c)
+{
+    const unsigned kinds = *(const uint8_t *)c->record.data & LS_SETTINGS_OF_SESSION;
+    struct ls_variable_values session = {}, lacking = {};
+
+    if (kinds != 0 && all->count > 0 && c->known != SESSION_UNKNOWN &&
+        !ls_variables_read(all, LS_VARIABLES_SESSION, kinds, &session) &&
+        c->known == SESSION_WORTH_A_QUERY) {
+        ls_variables_read_initial(all, kinds, &session);
     }
     for (size_t i = 0; i < all->count; i++) {
         const struct ls_variable *v = &all->list[i];
-        const char *wanted = (v->kind & kinds) != 0 ? ls_settings_value(record, v) : NULL;
-        struct ls_lexer named = own;
+        const char *wanted = (v->kind & kinds) != 0 ? ls_settings_value(c->record, v) : NULL;
+        struct ls_lexer named = c->own;
 
-        if (wanted != NULL && !is_equal(session.of[i], wanted) &&
-            !(own.size > 0 && ls_lexer_seek(&named, v->name))) {
-            (void)ls_settings_append(list, v, wanted);
+        if (wanted != NULL && !is_equal(ls_variable_value(&session, i), wanted) &&
+            strcmp(v->name, LS_SETTINGS_PATH) != 0 &&
+            !(named.size > 0 && ls_lexer_seek(&named, v->name))) {
+            ls_variable_values_set(&lacking, i, wanted);
         }
     }
     ls_variable_values_free(&session);
+    ls_unknown_variables_drop_refused(all, &lacking);
+    return lacking;
+}
+
+/* listed: gets a value for each variable that is appended. It may be NULL. */
+static void list_from(struct ls_edit *list, const struct ls_variables *all,
+                      const struct comparison *c, struct ls_variable_values *listed)
+{
+    struct ls_variable_values lacking = find_differences(all, c);
+
+    for (size_t i = 0; i < lacking.count; i++) {
+        if (lacking.of[i] != NULL && ls_settings_append(list, &all->list[i], lacking.of[i]) &&
+            listed != NULL) {
+            ls_variable_values_set(listed, i, lacking.of[i]);
+        }
+    }
+    ls_variable_values_free(&lacking);
+}
+
+static void list_differences(struct ls_edit *list, const struct comparison *c,
+                             struct ls_variable_values *listed)
+{
+    const struct ls_variables *all = ls_variables_list();
+
+    if (all->count == 0) {
+        ls_settings_append_blindly(list, c->record);
+    }
+    list_from(list, all, c, listed);
+}
+
+static void list_for_plugins(struct ls_edit *list, const struct comparison *c)
+{
+    if ((*(const uint8_t *)c->record.data & LS_SETTINGS_OF_STATEMENTS) != 0) {
+        struct ls_variables all = ls_variables_list_plugins();
+
+        list_from(list, &all, c, NULL);
+        ls_variables_free(&all);
+    }
 }
 
 /* These statements only keep or remove a text or a name. */
@@ -99,11 +148,13 @@ static char *spell_utf8(const struct ls_sql_text *text, const struct ls_statemen
     return ls_edit_finish(&c, text->at + text->len, len);
 }
 
-/* Returns the text to execute for free(), or NULL if this one stays. */
+/* Returns the text to execute for free(), or NULL if this one stays. is_ordered: it is a TOI
+ * statement. */
 static char *adapt_statement(struct ls_sql_text text, struct ls_piece record, enum session known,
-                             size_t *len)
+                             bool is_ordered, size_t *len)
 {
     const struct ls_statement st = ls_statement_parse(&text);
+    const struct comparison c = {record, known, st.settings};
     const uint8_t kinds = *(const uint8_t *)record.data;
     struct ls_edit list = {};
 
@@ -111,7 +162,10 @@ static char *adapt_statement(struct ls_sql_text text, struct ls_piece record, en
         ls_variables_adopt(record);
     }
     if (!computes_nothing(&st)) {
-        list_differences(&list, record, known, st.settings);
+        list_differences(&list, &c, NULL);
+    }
+    if (is_ordered && ls_settings_reach_plugins(ls_command_of(&st))) {
+        list_for_plugins(&list, &c);
     }
     char *spelt = (kinds & LS_SETTINGS_OF_SESSION) != 0 ? spell_utf8(&text, &st, len) : NULL;
     if (list.len == 0) {
@@ -149,25 +203,70 @@ static void *reword(struct ls_piece events, const char *text, size_t len, size_t
     return copy;
 }
 
-static void *apply_to_statement(wsrep_buf_t *events)
+/* SET STATEMENT would act only after parsing, and an event of its own would take a GTID. Each
+ * statement that reads the path sets it, so it needs no reset. */
+static void adopt_path(const struct ls_rewrite_query *query)
+{
+    const struct ls_statement st = ls_statement_parse(&query->text);
+    const struct ls_variable *v =
+        ls_settings_stores_path(&st) || ls_command_of(&st) == LS_COMMAND_ROWS
+            ? ls_variables_find(ls_variables_list(), LS_SETTINGS_PATH)
+            : NULL;
+
+    if (v == NULL || ls_server_connection() == NULL) {
+        return;
+    }
+    const char *named = ls_settings_named(query->session.settings, v->name);
+    const char *wanted = named != NULL ? named : v->stock;
+    char *own = ls_variables_show(v, LS_VARIABLES_SESSION);
+    struct ls_edit setting = {}, text = {};
+
+    if (!is_equal(own, wanted) && ls_settings_append(&setting, v, wanted)) {
+        append(&text, "SET ");
+        append(&text, setting.text);
+        const unsigned error = ls_own_session_query_here(text.text, NULL, NULL);
+        if (error != 0) {
+            ls_own_session_clear_error();
+            ls_warn("Cannot set path to %s for replicated DDL (error %u), so its object may call "
+                    "other routines on this node. Create it again, and run lockstepctl verify",
+                    wanted, error);
+        }
+    }
+    free(own);
+    free(setting.text);
+    free(text.text);
+}
+
+static struct ls_origin_settings apply_to_statement(wsrep_buf_t *events)
 {
     struct ls_rewrite_query query;
     size_t len = 0, size = 0;
-    void *copy = NULL;
+    struct ls_origin_settings s = {};
 
     if (!ls_rewrite_read(events->ptr, events->len, &query)) {
-        return NULL;
+        return s;
     }
+    adopt_path(&query);
     if (query.session.settings.len > 0) {
-        char *text =
-            adapt_statement(query.text, query.session.settings, SESSION_WORTH_A_QUERY, &len);
+        char *cleared = ls_unknown_variables_drop_absent(&query.text, &len);
 
-        copy = reword((struct ls_piece){events->ptr, events->len}, text, len, &size);
-        copy = to_spill(copy, size, events);
+        if (cleared != NULL) {
+            query.text = (struct ls_sql_text){cleared, len, query.text.sql_mode};
+        }
+        char *text =
+            adapt_statement(query.text, query.session.settings, SESSION_WORTH_A_QUERY, true, &len);
+
+        s.reopens_tables = ls_formula_tables_begin_statement(
+            ls_formula_settings_of_record(query.session.settings));
+        void *copy =
+            reword((struct ls_piece){events->ptr, events->len}, text != NULL ? text : cleared,
+                   text != NULL ? len : query.text.len, &size);
+        s.copy = to_spill(copy, size, events);
         free(text);
+        free(cleared);
     }
     free(query.memory);
-    return copy;
+    return s;
 }
 
 /* ---- transactions ---- */
@@ -179,25 +278,68 @@ struct change {
 };
 
 struct transaction {
-    bool is_fragment; /* the server applies it on a connection that the provider never sees */
-    bool has_set;     /* the session has left its own values */
+    struct ls_piece events;
+    bool has_carrier;
+    bool sets_collations; /* a table needs the node's own, which each query event clears */
+    bool is_fragment;     /* the server applies it on a connection that the provider never sees */
+    bool has_set;         /* the session has left its own values */
+    struct ls_variable_values set; /* the variables to reset */
+    uint32_t differing;            /* see formula_settings.h */
     struct change *changes;
     size_t count, added, removed;
 };
 
 static char *adapt_carrier(struct transaction *t, struct ls_piece record, size_t *len)
 {
+    const enum session known = t->is_fragment || t->has_set ? SESSION_UNKNOWN : SESSION_READABLE;
     struct ls_edit list = {}, text = {};
 
-    list_differences(&list, record,
-                     t->is_fragment || t->has_set ? SESSION_UNKNOWN : SESSION_READABLE,
-                     (struct ls_lexer){});
+    list_differences(&list, &(struct comparison){.record = record, .known = known}, &t->set);
+    if (!t->has_carrier) {
+        t->has_carrier = true;
+        t->sets_collations =
+            ls_formula_settings_have_collations() &&
+            (ls_formula_tables_read_by(t->events) & LS_TRAIT_COLLATING_COLUMN) != 0;
+    }
+    if (t->sets_collations) {
+        ls_formula_settings_append_own(&list, LS_TRAIT_COLLATING_COLUMN, false);
+    }
+    t->differing |= ls_formula_settings_of_record(record);
     t->has_set |= list.len > 0;
     append(&text, list.len > 0 ? "SET " : LS_STATEMENT_NOTHING);
     append(&text, list.len > 0 ? list.text : "");
     free(list.text);
     *len = text.len;
     return text.text;
+}
+
+/* Returns a query event, for free(), that can follow another event. */
+static void *make_query(const struct ls_edit *text, const struct ls_binlog_event *last,
+                        size_t *size)
+{
+    uint8_t event[LS_EVENT_MADE_MAX];
+
+    *size = ls_event_make_timed_query(0, 0, 0, LS_STATEMENT_NOTHING, event);
+    ls_event_follow(event, last->bytes);
+    return ls_rewrite_text(event, *size, (struct ls_piece){text->text, text->len}, size);
+}
+
+/* Returns the event, such as a savepoint, and behind it one that sets the collations again. */
+static void *add_collations(const struct ls_binlog_event *e, size_t *size)
+{
+    struct ls_edit list = {}, text = {}, both = {};
+
+    ls_formula_settings_append_own(&list, LS_TRAIT_COLLATING_COLUMN, false);
+    append(&text, "SET ");
+    append(&text, list.text);
+    void *query = make_query(&text, e, size);
+    ls_edit_append(&both, (const char *)e->bytes, e->size);
+    ls_edit_append(&both, query, *size);
+    *size = both.len;
+    free(query);
+    free(text.text);
+    free(list.text);
+    return both.text;
 }
 
 static void note_change(struct transaction *t, const struct ls_binlog_event *e)
@@ -213,14 +355,18 @@ static void note_change(struct transaction *t, const struct ls_binlog_event *e)
     if (record.len > 0) {
         const bool is_carrier = query.text.len == strlen(LS_SETTINGS_CARRIER) &&
                                 memcmp(query.text.at, LS_SETTINGS_CARRIER, query.text.len) == 0;
-        char *text =
-            is_carrier
-                ? adapt_carrier(t, record, &len)
-                : adapt_statement(query.text, record,
-                                  t->is_fragment ? SESSION_UNKNOWN : SESSION_WORTH_A_QUERY, &len);
+        char *text = is_carrier
+                         ? adapt_carrier(t, record, &len)
+                         : adapt_statement(query.text, record,
+                                           t->is_fragment ? SESSION_UNKNOWN : SESSION_WORTH_A_QUERY,
+                                           false, &len);
 
         c.bytes = reword((struct ls_piece){e->bytes, e->size}, text, len, &c.size);
         free(text);
+    } else if (t->sets_collations) {
+        c.bytes = add_collations(e, &c.size);
+    }
+    if (c.bytes != NULL) {
         t->changes = ls_resize_array(t->changes, t->count + 1, sizeof(c));
         t->changes[t->count++] = c;
         t->added += c.size;
@@ -230,23 +376,21 @@ static void note_change(struct transaction *t, const struct ls_binlog_event *e)
 }
 
 /* Returns the event, for free(), that gives the session its own values back. */
-static void *make_reset(const struct ls_binlog_event *last, size_t *size)
+static void *make_reset(const struct transaction *t, const struct ls_binlog_event *last,
+                        size_t *size)
 {
     const struct ls_variables *all = ls_variables_list();
     struct ls_edit text = {};
-    uint8_t event[LS_EVENT_MADE_MAX];
 
     append(&text, "SET time_zone=DEFAULT");
-    for (const struct ls_variable *v = all->list; v < all->list + all->count; v++) {
-        if (v->kind == LS_SETTINGS_OF_EXPRESSIONS) {
+    for (size_t i = 0; i < t->set.count; i++) {
+        if (t->set.of[i] != NULL) {
             append(&text, ", ");
-            ls_settings_append_name(&text, v->name);
+            ls_settings_append_name(&text, all->list[i].name);
             append(&text, "=DEFAULT");
         }
     }
-    *size = ls_event_make_timed_query(0, 0, 0, LS_STATEMENT_NOTHING, event);
-    ls_event_follow(event, last->bytes);
-    void *copy = ls_rewrite_text(event, *size, (struct ls_piece){text.text, text.len}, size);
+    void *copy = make_query(&text, last, size);
     free(text.text);
     return copy;
 }
@@ -256,7 +400,7 @@ static void *copy_changed(const struct transaction *t, const struct ls_binlog_ev
 {
     const uint8_t *at = events->ptr, *end = at + events->len;
     size_t reset_size = 0;
-    void *reset = t->has_set && !t->is_fragment ? make_reset(last, &reset_size) : NULL;
+    void *reset = t->has_set && !t->is_fragment ? make_reset(t, last, &reset_size) : NULL;
     const size_t size = events->len - t->removed + t->added + reset_size;
     void *copy = ls_spill_alloc(size);
 
@@ -277,12 +421,13 @@ static void *copy_changed(const struct transaction *t, const struct ls_binlog_ev
     return copy;
 }
 
-void *ls_origin_settings_apply(uint32_t flags, wsrep_buf_t *events)
+struct ls_origin_settings ls_origin_settings_apply(uint32_t flags, wsrep_buf_t *events)
 {
     if ((flags & LS_WS_ISOLATION) != 0) {
         return apply_to_statement(events);
     }
-    struct transaction t = {.is_fragment = ls_ws_is_fragment(flags)};
+    struct transaction t = {.events = {events->ptr, events->len},
+                            .is_fragment = ls_ws_is_fragment(flags)};
     struct ls_reader r = ls_reader_init(events->ptr, events->len);
     struct ls_binlog_event e, last = {};
 
@@ -292,7 +437,19 @@ void *ls_origin_settings_apply(uint32_t flags, wsrep_buf_t *events)
         }
         last = e;
     }
-    void *copy = t.count > 0 ? copy_changed(&t, &last, events) : NULL;
+    struct ls_origin_settings s = {};
+    if (t.count > 0) {
+        s.reopens_tables = ls_formula_tables_begin_rows(t.events, t.differing);
+        s.copy = copy_changed(&t, &last, events);
+    }
     free(t.changes);
-    return copy;
+    ls_variable_values_free(&t.set);
+    return s;
+}
+
+void ls_origin_settings_end(struct ls_origin_settings s)
+{
+    ls_formula_tables_end(s.reopens_tables);
+    ls_variables_restore();
+    ls_spill_free(s.copy);
 }

@@ -8,10 +8,17 @@
 
 #include <stdint.h>
 
+struct ls_origin_settings {
+    void *copy;
+    bool reopens_tables;
+};
+
 /* Turns each record into the settings that this thread's connection lacks: a SET STATEMENT before
- * DDL, and a SET before rows. It also adopts the origin's global variables, so call
- * ls_variables_restore() once the events are applied. flags: the write-set's. Points *events to the
- * copy, and returns that for ls_spill_free(). NULL: they have no record. */
-void *ls_origin_settings_apply(uint32_t flags, wsrep_buf_t *events);
+ * DDL, and a SET before rows. It also adopts the origin's global variables. flags: the
+ * write-set's. Points *events to a copy if they have a record. */
+[[nodiscard]] struct ls_origin_settings ls_origin_settings_apply(uint32_t flags,
+                                                                 wsrep_buf_t *events);
+/* Undoes that once the events are applied, and frees the copy. */
+void ls_origin_settings_end(struct ls_origin_settings s);
 
 #endif

@@ -31,7 +31,7 @@ static const char variables[] =
     "_latin1'ALTER_ALGORITHM', _latin1'CHARACTER_SET_COLLATIONS', _latin1'DEFAULT_STORAGE_ENGINE', "
     "_latin1'ENFORCE_STORAGE_ENGINE', _latin1'INNODB_STRICT_MODE', _latin1'OLD_MODE', "
     "_latin1'OLD_PASSWORDS', _latin1'SECURE_TIMESTAMP', _latin1'TIMESTAMP', _latin1'TIME_ZONE'";
-static const char after_variables[] = ") LIMIT 1000";
+static const char after_variables[] = ") LIMIT 1000000";
 
 static thread_local struct ls_public_session session;
 static thread_local bool is_open;
@@ -154,10 +154,15 @@ static void query(const struct ls_statement *st, const wsrep_key_t *keys, size_t
     }
     if (ls_command_takes_settings(st) || ls_command_recreates(st) || st->target == LS_ON_DATABASE ||
         ls_command_may_choose_plugin(st)) {
+        struct ls_variables of_plugins = ls_settings_reach_plugins(session.command)
+                                             ? ls_variables_list_plugins()
+                                             : (struct ls_variables){};
         struct ls_edit text = {};
 
         ls_edit_append(&text, variables, strlen(variables));
-        ls_variables_append_names(&text, LS_SETTINGS_OF_SESSION);
+        ls_variables_append_names(&text, ls_variables_list(), LS_SETTINGS_OF_SESSION);
+        ls_variables_append_names(&text, &of_plugins, LS_SETTINGS_OF_SESSION);
+        ls_variables_free(&of_plugins);
         ls_edit_append(&text, after_variables, strlen(after_variables));
         session.error = ls_own_session_query_here(text.text, take_variable, NULL);
         free(text.text);

@@ -1,10 +1,11 @@
-/* Reads information_schema.SYSTEM_VARIABLES once. */
+/* Reads information_schema.SYSTEM_VARIABLES whenever the set of plugins has changed. The server
+ * begins the name of a plugin's variable with that of the plugin. */
 #include "plugin/provider/mariadb/server/session/variable_list.h"
 
 #include "plugin/provider/mariadb/server/abi/server.h"
+#include "plugin/provider/mariadb/server/abi/symbols.h"
 #include "plugin/provider/mariadb/server/sql/local_sql.h"
 
-#include "wsrep/base/alloc.h"
 #include "wsrep/os/thread.h"
 
 #include <stdatomic.h>
@@ -20,60 +21,140 @@ static const char list_query[] =
     "'^(GTID_|MAX_RELAY_LOG_SIZE|REPLICATE_|RPL_|SLAVE_|SQL_SLAVE_|WSREP_)' "
     "AND variable_scope <> 'SESSION ONLY' AND read_only = 'NO' ORDER BY 1";
 
+static const char plugins_query[] =
+    "SELECT LOWER(REPLACE(plugin_name, '-', '_')), CONCAT_WS(' ', plugin_library, plugin_version) "
+    "FROM information_schema.plugins WHERE plugin_status = 'ACTIVE'";
+
 enum { NAME, TYPE, STOCK, MEMBERS, OF_SESSION, COLUMNS };
 
-static ls_mutex listing = LS_MUTEX_STATIC;
-static struct ls_variables variables; /* constant once is_listed is set */
+struct listing {
+    struct ls_edit plugins; /* for each one its name and its version, each with a NUL */
+    struct ls_variables own, of_plugins;
+};
+
+static ls_mutex lock = LS_MUTEX_STATIC;
+static struct listing known; /* its own variables are constant once is_listed is set */
 static atomic_bool is_listed;
+
+const void *ls_variables_look_up(const char *name)
+{
+    return ls_symbols.find_variable != NULL ? ls_symbols.find_variable(name, strlen(name)) : NULL;
+}
+
+static void take_plugin(void *plugins, const struct ls_own_row *row)
+{
+    for (size_t i = 0; i < row->count; i++) {
+        const char *text = row->values[i] != NULL ? row->values[i] : "";
+
+        ls_edit_append(plugins, text, strlen(text) + 1);
+    }
+}
+
+static bool is_of_plugin(const struct ls_edit *plugins, const char *name)
+{
+    for (size_t at = 0; at < plugins->len;) {
+        const size_t len = strlen(plugins->text + at);
+
+        if (strncmp(name, plugins->text + at, len) == 0 && name[len] == '_') {
+            return !ls_settings_is_known(name);
+        }
+        at += len + 1;
+        at += strlen(plugins->text + at) + 1;
+    }
+    return false;
+}
 
 static void take_variable(void *ctx, const struct ls_own_row *row)
 {
+    struct listing *l = ctx;
     char *const *text = row->values;
     const unsigned kind = row->count == COLUMNS && text[TYPE] != NULL
                               ? ls_settings_kind_of(text[NAME], text[OF_SESSION][0] == '1')
                               : 0;
 
-    if (kind != 0 && variables.count < LS_SETTINGS_MAX) {
-        variables.list[variables.count++] =
-            (struct ls_variable){ls_strdup(text[NAME]), ls_strdup(text[TYPE]),
-                                 ls_strdup(ls_settings_stock_of(text[NAME], text[STOCK])),
-                                 ls_strdup(text[MEMBERS]), kind};
+    if (kind != 0) {
+        const bool of_plugin = is_of_plugin(&l->plugins, text[NAME]);
+
+        ls_variables_add(
+            of_plugin ? &l->of_plugins : &l->own,
+            &(struct ls_variable){
+                text[NAME], text[TYPE], (char *)ls_settings_stock_of(text[NAME], text[STOCK]),
+                text[MEMBERS], of_plugin ? LS_SETTINGS_OF_STATEMENTS : kind,
+                ls_settings_is_known(text[NAME]) ? ls_variables_look_up(text[NAME]) : NULL});
     }
 }
 
-static void forget_list(void)
+static bool has_same_plugins(const struct listing *l)
 {
-    for (struct ls_variable *v = variables.list; v < variables.list + variables.count; v++) {
-        free(v->name);
-        free(v->type);
-        free(v->stock);
-        free(v->members);
+    return known.plugins.len > 0 && l->plugins.len == known.plugins.len &&
+           memcmp(l->plugins.text, known.plugins.text, l->plugins.len) == 0;
+}
+
+/* Keeps what is known if a query fails. The lock is held. */
+static void refresh(void)
+{
+    struct listing now = {};
+
+    if (ls_local_sql_ask(plugins_query, LS_HURRIED, take_plugin, &now.plugins) == 0 &&
+        !has_same_plugins(&now) &&
+        ls_local_sql_ask(list_query, LS_HURRIED, take_variable, &now) == 0) {
+        const struct listing former = known;
+
+        known.plugins = now.plugins;
+        known.of_plugins = now.of_plugins;
+        now.plugins = former.plugins;
+        now.of_plugins = former.of_plugins;
+        if (!atomic_load(&is_listed)) {
+            known.own = now.own;
+            now.own = former.own;
+            atomic_store(&is_listed, true);
+        }
     }
-    variables.count = 0;
+    free(now.plugins.text);
+    ls_variables_free(&now.own);
+    ls_variables_free(&now.of_plugins);
+}
+
+static bool can_ask(void)
+{
+    return ls_server_has_tables() && ls_own_session_known();
 }
 
 const struct ls_variables *ls_variables_list(void)
 {
     static const struct ls_variables none;
 
-    if (!atomic_load(&is_listed) && ls_server_has_tables() && ls_own_session_known()) {
-        ls_mutex_lock(&listing);
+    if (!atomic_load(&is_listed) && can_ask()) {
+        ls_mutex_lock(&lock);
         if (!atomic_load(&is_listed)) {
-            forget_list();
-            atomic_store(&is_listed,
-                         ls_local_sql_ask(list_query, LS_HURRIED, take_variable, NULL) == 0);
+            refresh();
         }
-        ls_mutex_unlock(&listing);
+        ls_mutex_unlock(&lock);
     }
-    return atomic_load(&is_listed) ? &variables : &none;
+    return atomic_load(&is_listed) ? &known.own : &none;
 }
 
-void ls_variables_append_names(struct ls_edit *list, unsigned kinds)
+struct ls_variables ls_variables_list_plugins(void)
 {
-    const struct ls_variables *all = ls_variables_list();
+    struct ls_variables copy = {};
 
-    for (const struct ls_variable *v = all->list; v < all->list + all->count; v++) {
-        if ((v->kind & kinds) != 0) {
+    if (can_ask()) {
+        ls_mutex_lock(&lock);
+        refresh();
+        for (size_t i = 0; i < known.of_plugins.count; i++) {
+            ls_variables_add(&copy, &known.of_plugins.list[i]);
+        }
+        ls_mutex_unlock(&lock);
+    }
+    return copy;
+}
+
+void ls_variables_append_names(struct ls_edit *list, const struct ls_variables *all, unsigned kinds)
+{
+    for (size_t i = 0; i < all->count; i++) {
+        const struct ls_variable *v = &all->list[i];
+
+        if ((v->kind & kinds) != 0 && strpbrk(v->name, "'\\") == NULL) {
             ls_edit_append(list, ", _latin1'", strlen(", _latin1'"));
             ls_edit_append(list, v->name, strlen(v->name));
             ls_edit_append(list, "'", 1);
