@@ -16,6 +16,7 @@ enum ls_patch_set {
 
 constexpr unsigned LS_PATCHES_ALL = LS_FOR_SAFETY | LS_FOR_TRANSPARENT | LS_FOR_SPEED;
 
+/* NOLINTNEXTLINE(bugprone-macro-parentheses): the argument is a declared name */
 #define LS_EACH_PATCH_SET(set) for (unsigned set = LS_FOR_SAFETY; (set) <= LS_FOR_SPEED; (set) *= 2)
 
 /* The workaround in the redo log comes with the safety patches, on a build that has been checked.
