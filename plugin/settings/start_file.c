@@ -5,7 +5,9 @@
 #include "plugin/settings/table.h"
 #include "wsrep/base/options.h"
 #include "wsrep/os/file.h"
+#include "wsrep/os/machine.h"
 
+#include <fnmatch.h>
 #include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -13,6 +15,51 @@
 
 #define PATH_FORM "%s/lockstep-settings.dat"
 #define FILE_MAX 65536
+#define CHARSET_MAX 32
+
+/* With this prefix, the server ignores an option that it lacks, and most values that it does. */
+#define ARGUMENT "--loose-%s=%.*s\n"
+
+const char *ls_shared_argument_name(const char *name)
+{
+    return strcmp(name, "time_zone") == 0      ? "default_time_zone"
+           : strcmp(name, "tx_isolation") == 0 ? "transaction_isolation"
+                                               : name;
+}
+
+/* The server does not start with a zone's name that its tables lack, and a crash while they are
+ * loaded, or an SST, can take it from them. */
+static bool needs_no_table(const char *zone)
+{
+    return strcmp(zone, "SYSTEM") == 0 || strcmp(zone, "+13:00") == 0 ||
+           fnmatch("[-+]0[0-9]:[0-5][0-9]", zone, 0) == 0 ||
+           fnmatch("[-+]1[0-2]:[0-5][0-9]", zone, 0) == 0;
+}
+
+static bool has_argument(const char *name, const char *value)
+{
+    return !ls_shared_is_option(name) && strcmp(name, "sql_notes") != 0 &&
+           (strcmp(name, "time_zone") != 0 || needs_no_table(value));
+}
+
+void ls_shared_arguments(const char *name, const char *value, char out[LS_SHARED_ARGUMENTS_SIZE])
+{
+    int size = 0;
+
+    out[0] = '\0';
+    if (!has_argument(name, value)) {
+        return;
+    }
+    /* The option files may name a character set to which the collation does not belong. */
+    if (strcmp(name, "collation_server") == 0) {
+        const size_t len = strcspn(value, "_");
+
+        size = snprintf(out, LS_SHARED_ARGUMENTS_SIZE, ARGUMENT, "character_set_server",
+                        len < CHARSET_MAX ? (int)len : CHARSET_MAX, value);
+    }
+    snprintf(out + size, LS_SHARED_ARGUMENTS_SIZE - (size_t)size, ARGUMENT,
+             ls_shared_argument_name(name), (int)strlen(value), value);
+}
 
 bool ls_shared_is_ignored(void)
 {
@@ -45,8 +92,8 @@ void ls_shared_file_each(const char *dir,
         const char *name = strsep(&value, "=");
         struct ls_error err;
 
-        if (value != NULL && ls_shared_kind_of(name) == LS_SHARED_AT_START &&
-            ls_shared_check(name, value, &err) == LS_OK) {
+        if (value != NULL && ls_shared_check(name, value, &err) == LS_OK &&
+            ls_shared_check_memory(name, value, ls_machine_memory(), &err) == LS_OK) {
             fn(ctx, name, value);
         }
     }

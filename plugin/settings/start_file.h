@@ -1,6 +1,6 @@
-/* A node's copy of the shared settings that need a restart: a line NAME=VALUE for each, in the data
- * directory. The provider writes it, and reads its own options there. Whatever starts the server
- * passes the variables on its command line.
+/* A node's copy of the shared settings that it has taken or that wait for its restart: a line
+ * NAME=VALUE for each, in the data directory. The provider writes it, and reads its own options
+ * there. Whatever starts the server passes the variables on its command line.
  *
  * It is no option file, because root reads those, and the server's user writes this one. So each
  * reader skips every line that rules.h does not allow. */
@@ -9,8 +9,13 @@
 
 #include "wsrep/base/error.h"
 
-/* A server that lacks the variable ignores an option with this prefix. */
-#define LS_SHARED_ARGUMENT "--loose-%s=%s"
+#define LS_SHARED_ARGUMENTS_SIZE 2300
+
+/* The name of the server's option for this variable, with "_" for "-". */
+const char *ls_shared_argument_name(const char *name);
+/* Writes the server's arguments for a valid line, each with a newline. There are none for an option
+ * of the provider, and none for a value that could keep the server from starting. */
+void ls_shared_arguments(const char *name, const char *value, char out[LS_SHARED_ARGUMENTS_SIZE]);
 
 /* This process's environment says so; see LS_SHARED_VARIABLE. */
 bool ls_shared_is_ignored(void);

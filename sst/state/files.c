@@ -48,8 +48,7 @@ static const struct ls_state_file files[] = {
     /* The [status of jobs](status.md#jobs), such as the scrub. A node that lacks it learns it from
        the other members */
     ROW("lockstep-jobs.dat", CLUSTER, WITH_DATABASE, REMOVED, REMOVED),
-    /* The [shared settings that need a
-       restart](../operating/settings.md#settings-that-need-a-restart), for the next start. The node
+    /* The [shared settings](../operating/settings.md#at-a-start), for the next start. The node
        writes it anew from the cluster's table */
     ROW("lockstep-settings.dat", CLUSTER, WITH_DATABASE, REMOVED, REMOVED),
     /* The statement of an open [change on each node](alter.md#on-each-node), in clear
@@ -77,6 +76,8 @@ static const struct ls_state_file files[] = {
     ROW("lockstep-self-check.dat", NODE, WITH_DATABASE, REMOVED, REMOVED),
     /* The server's output, if that check has not ended */
     ROW("lockstep-self-check.log", START, STAYS, REMOVED, REMOVED),
+    /* The values of the option files, while a shared setting is taken back */
+    ROW("lockstep-options.txt", START, REMOVED, REMOVED, REMOVED),
     /* The query for the view that the database has stored */
     ROW("lockstep-view.sql", START, REMOVED, REMOVED, REMOVED),
     /* Its result */

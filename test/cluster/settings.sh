@@ -26,10 +26,11 @@ listed() {
 
 lists_nothing() { ctl_exits 0 1 set --list --json && ctl_json 'j["settings"] == []'; }
 
-# start_as_service NODE ARG...: with the options that the service's script adds.
+# start_as_service NODE ARG...: with the options that the service's script adds, and without galera_recovery.
 start_as_service() {
     local options
     mapfile -t options < <("$(ctl_program)" --no-defaults set --start-options "$(node_dir "$1")/data")
+    rm -f "$(node_dir "$1")/started"
     node_start "$@" "${options[@]}"
 }
 restart_as_service() { node_stop "$1" && start_as_service "$1"; }

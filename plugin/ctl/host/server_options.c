@@ -1,10 +1,11 @@
-/* Parses the output of `mariadbd --help --verbose`. */
+/* Runs `mariadbd --help --verbose`. */
 #include "plugin/ctl/host/server_options.h"
 
 #include "plugin/ctl/cli/text.h"
+#include "plugin/ctl/host/argv.h"
 #include "plugin/ctl/host/service.h"
 #include "plugin/ctl/os/host.h"
-#include "wsrep/base/text.h"
+#include "plugin/settings/server_help.h"
 #include "wsrep/os/capture.h"
 #include "wsrep/os/machine.h"
 
@@ -12,7 +13,6 @@
 #include <string.h>
 
 #define FILES_HEADING "following files in the given order:\n"
-#define VALUES_HEADING "\nVariables (--variable-name=value)\n"
 #define FAILURE "\nlockstepctl: it has failed\n"
 #define NO_DATA "--datadir=/nonexistent"
 
@@ -22,26 +22,41 @@ static const char script[] =
 
 /* For free(); NULL if there is no server. Any argument may be NULL. With a binary log, the server
  * would create its index, as root. */
-static char *ask(const char *files, const char *suffix, const char *datadir)
+static char *ask_with(const char *files, const char *suffix, const char *datadir,
+                      const char *const *more)
 {
     LS_AUTO char *program = ls_host_find_program("mariadbd");
+    LS_AUTO_BY(ls_argv_free) struct ls_argv argv = {};
     char *text = NULL;
     /* The image's entrypoint gives the address as an argument. Even --help fails without one. */
     const char *address = ls_machine_is_container() ? "--wsrep-cluster-address=gcomm://" : NULL;
     const char *const given[] = {files,   suffix, "--help", "--verbose", "--skip-log-bin",
                                  datadir, address};
-    const char *argv[13] = {"sh", "-c", script, FAILURE, program};
-    size_t count = 5;
 
+    if (program == NULL) {
+        return NULL;
+    }
+    ls_argv_add_all(&argv, (const char *[]){"sh", "-c", script, FAILURE, program, NULL});
     for (size_t i = 0; i < sizeof(given) / sizeof(given[0]); i++) {
-        if (given[i] != NULL) {
-            argv[count++] = given[i];
-        }
+        ls_argv_add_all(&argv, (const char *[]){given[i], NULL});
     }
-    if (program != NULL) {
-        (void)ls_capture(argv, &text, NULL);
+    if (more != NULL) {
+        ls_argv_add_all(&argv, more);
     }
+    (void)ls_capture(argv.items, &text, NULL);
     return text;
+}
+
+static char *ask(const char *files, const char *suffix, const char *datadir)
+{
+    return ask_with(files, suffix, datadir, NULL);
+}
+
+bool ls_setup_refuses_options(const char *const *options)
+{
+    LS_AUTO char *text = ask_with("--no-defaults", NULL, NO_DATA, options);
+
+    return text != NULL && strstr(text, FAILURE) != NULL;
 }
 
 json_t *ls_setup_ask_files(void)
@@ -60,35 +75,6 @@ json_t *ls_setup_ask_files(void)
         at += size + (at[size] == ' ');
     }
     return files;
-}
-
-/* MariaDB 11 lists wsrep-provider twice, in either order: as a setting, and as a plugin's switch.
- */
-static bool is_plugin_switch(const char *value)
-{
-    return strcmp(value, "ON") == 0 || strcmp(value, "OFF") == 0 ||
-           strncmp(value, "FORCE", strlen("FORCE")) == 0;
-}
-
-static json_t *parse_values(char *cursor)
-{
-    json_t *values = json_object();
-    char *line;
-
-    while ((line = ls_text_next_line(&cursor)) != NULL && line[0] != '-') {
-    }
-    while ((line = ls_text_next_line(&cursor)) != NULL && line[0] != '\0') {
-        char *end = line + strcspn(line, " "), *value = end + strspn(end, " ");
-
-        *end = '\0';
-        if (json_object_get(values, line) != NULL && is_plugin_switch(value)) {
-            continue;
-        }
-        json_object_set_new_nocheck(
-            values, line,
-            json_string_nocheck(strcmp(value, "(No default value)") == 0 ? "" : value));
-    }
-    return values;
 }
 
 static void complain(const char *text, struct ls_error *err)
@@ -118,9 +104,8 @@ json_t *ls_setup_ask_values(const char *group_suffix, struct ls_error *err)
         free(text);
         text = ask(files, suffix, NULL);
     }
-    char *list =
-        text != NULL && strstr(text, FAILURE) == NULL ? strstr(text, VALUES_HEADING) : NULL;
-    json_t *values = list != NULL ? parse_values(list) : NULL;
+    json_t *values =
+        text != NULL && strstr(text, FAILURE) == NULL ? ls_server_help_values(text) : NULL;
 
     if (values == NULL) {
         complain(text, err);

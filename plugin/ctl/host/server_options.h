@@ -15,4 +15,7 @@ json_t *ls_setup_ask_files(void);
  * NULL: it refuses its options, and err has a whole message with its complaint. */
 json_t *ls_setup_ask_values(const char *group_suffix, struct ls_error *err);
 
+/* Whether it fails with these options alone, which NULL ends. False if there is no server. */
+bool ls_setup_refuses_options(const char *const *options);
+
 #endif

@@ -1,4 +1,4 @@
-/* The server's options for the shared settings that need a restart (plugin/settings). */
+/* The server's options for the shared settings (plugin/settings). */
 #ifndef LS_CTL_HOST_START_SETTINGS_H
 #define LS_CTL_HOST_START_SETTINGS_H
 

@@ -5,7 +5,9 @@
 #include "plugin/provider/mariadb/server/durability/recover.h"
 #include "plugin/provider/mariadb/server/schema/frm_file.h"
 #include "plugin/provider/mariadb/server/session/globals.h"
+#include "plugin/provider/mariadb/server/session/logins.h"
 #include "plugin/provider/mariadb/server/sql/local_sql.h"
+#include "plugin/provider/mariadb/server/startup/file_values.h"
 #include "plugin/provider/mariadb/server/startup/start_options.h"
 #include "plugin/provider/node/state.h"
 
@@ -36,20 +38,30 @@ static ls_thread thread;
 static bool is_running, is_in_round;
 static json_t *shown_waiting; /* name: LS_SHARED_PENDING, or the reason */
 static json_int_t shown_stamp = -1;
-static atomic_bool holds_sync;
+static atomic_bool holds_sync, has_start_settings;
 
 /* Only the thread uses these, once it runs. Each is an object by names. */
 static json_t *started_with; /* the settings of the start file that this process has got */
-static json_t *own;          /* the values that it had before it followed the table */
+static json_t *own;          /* the values that it would have without the table */
 static json_t *done;         /* the stamp, the attempts and any reason of each row that was set */
 static bool has_variables;   /* in `own` */
+
+static struct ls_edit arguments; /* those of the command line that came from the start file */
+static json_t *file_values;      /* see file_values.h; NULL until one is needed */
+
+/* From a start or a loss of quorum until the node has followed the table again. */
+static struct {
+    bool is_on;
+    int64_t last_login; /* the id of the last connection from before */
+    json_t *defaults;   /* with which later ones have begun; NULL until they are read */
+} absence;
 
 struct round {
     struct ls_provider *p;
     struct ls_own_session session;
     json_t *rows; /* name: {value, stamp} */
     json_t *waiting;
-    struct ls_edit start_lines;
+    json_t *for_start;  /* name: value */
     bool is_unfinished; /* another round is due, even if the table stays */
 };
 
@@ -65,41 +77,67 @@ static json_int_t number_of(const json_t *object, const char *key)
 
 /* ---- the start ---- */
 
-static void take_start_line(void *provider, const char *name, const char *value)
-{
-    const struct ls_provider *p = provider;
-    char text[LINE_SIZE];
-    bool has_it;
-
-    if (ls_shared_is_option(name)) {
-        snprintf(text, sizeof(text), "%s=%s", name, value);
-        has_it = ls_provider_options_load(p->options, text, &(struct ls_error){}) == LS_OK;
-    } else {
-        char *command = ls_start_options_of_command();
-
-        snprintf(text, sizeof(text), LS_SHARED_ARGUMENT "\n", name, value);
-        has_it = command != NULL && strstr(command, text) != NULL;
-        free(command);
-    }
-    if (has_it) {
-        ls_info("Starting with the cluster's setting %s=%s", name, value);
-        json_object_set_new(started_with, name, json_string(value));
-    }
-}
-
-void ls_shared_settings_load(struct ls_provider *p)
-{
-    json_decref(started_with);
-    started_with = json_object();
-    ls_shared_file_each(p->server.data_dir, take_start_line, p);
-}
-
 static bool take_option(void *ctx, const struct ls_option_def *def, const char *value)
 {
     if (value != NULL && ls_shared_is_allowed(def->name)) {
         json_object_set_new(own, def->name, json_string(value));
     }
     return true;
+}
+
+static bool load_option(const struct ls_provider *p, const char *name, const char *value)
+{
+    char text[LINE_SIZE];
+
+    snprintf(text, sizeof(text), "%s=%s", name, value);
+    return ls_provider_options_load(p->options, text, &(struct ls_error){}) == LS_OK;
+}
+
+static bool find_arguments(const char *name, const char *value)
+{
+    char lines[LS_SHARED_ARGUMENTS_SIZE], *command = ls_start_options_of_command();
+
+    ls_shared_arguments(name, value, lines);
+    const bool has_them = lines[0] != '\0' && command != NULL && strstr(command, lines) != NULL;
+    if (has_them) {
+        ls_edit_append(&arguments, lines, strlen(lines));
+    }
+    free(command);
+    return has_them;
+}
+
+/* The entry in `done` lets the first round take the setting back, if its row has gone meanwhile. */
+static void take_start_line(void *provider, const char *name, const char *value)
+{
+    if (ls_shared_is_option(name) ? load_option(provider, name, value)
+                                  : find_arguments(name, value)) {
+        ls_info("Starting with the cluster's setting %s=%s", name, value);
+        json_object_set_new(started_with, name, json_string(value));
+        json_object_set_new(done, name, json_pack("{s:i}", "stamp", -1));
+    }
+}
+
+static void forget(void)
+{
+    json_decref(own);
+    json_decref(done);
+    json_decref(started_with);
+    json_decref(file_values);
+    json_decref(absence.defaults);
+    own = done = started_with = file_values = absence.defaults = NULL;
+    free(arguments.text);
+    arguments = (struct ls_edit){};
+}
+
+void ls_shared_settings_load(struct ls_provider *p)
+{
+    forget();
+    own = json_object();
+    done = json_object();
+    started_with = json_object();
+    ls_provider_options_each(p->options, take_option, NULL);
+    ls_shared_file_each(p->server.data_dir, take_start_line, p);
+    has_start_settings = json_object_size(started_with) > 0;
 }
 
 /* ---- a round ---- */
@@ -182,10 +220,7 @@ static json_t *take_new(struct round *r, const char *name, const json_t *row, js
 static void follow_at_start(struct round *r, const char *name, const char *value)
 {
     const char *given = text_of(started_with, name);
-    char line[LINE_SIZE];
 
-    snprintf(line, sizeof(line), "%s=%s\n", name, value);
-    ls_edit_append(&r->start_lines, line, strlen(line));
     if (!ls_shared_is_same(name, value, given != NULL ? given : text_of(own, name))) {
         json_object_set_new(r->waiting, name, json_string(LS_SHARED_PENDING));
     }
@@ -195,6 +230,7 @@ static void follow_row(struct round *r, const char *name, const json_t *row)
 {
     json_t *last = json_object_get(done, name);
     const bool is_same = last != NULL && number_of(last, "stamp") == number_of(row, "stamp");
+    char usable[LINE_SIZE];
 
     if (!is_same || !json_is_true(json_object_get(last, "is_final"))) {
         last = take_new(r, name, row, is_same ? number_of(last, "attempts") : 0);
@@ -202,23 +238,41 @@ static void follow_row(struct round *r, const char *name, const json_t *row)
     }
     if (text_of(last, "reason") != NULL) {
         json_object_set(r->waiting, name, json_object_get(last, "reason"));
-    } else if (ls_shared_kind_of(name) == LS_SHARED_AT_START) {
-        follow_at_start(r, name, text_of(row, "value"));
+        return;
     }
+    keep_known_flags(text_of(row, "value"), text_of(own, name), usable);
+    json_object_set_new(r->for_start, name, json_string(usable));
+    if (ls_shared_kind_of(name) == LS_SHARED_AT_START) {
+        follow_at_start(r, name, usable);
+    }
+}
+
+/* Returns the value without the table, or NULL if only a restart can bring it. */
+static const char *own_value(const struct round *r, const char *name)
+{
+    if (json_object_get(started_with, name) == NULL || ls_shared_is_option(name)) {
+        return text_of(own, name);
+    }
+    if (file_values == NULL) {
+        file_values = ls_file_values_read(r->p->server.data_dir, arguments.text);
+    }
+    return ls_file_value(file_values, name);
 }
 
 /* False: it has met a lock, and is to be repeated. */
 static bool take_back(struct round *r, const char *name)
 {
-    const char *value = text_of(own, name);
+    const char *value = ls_shared_kind_of(name) == LS_SHARED_LIVE ? own_value(r, name) : NULL;
     struct ls_error err = {};
 
-    if (value == NULL || ls_shared_kind_of(name) != LS_SHARED_LIVE) {
+    if (value == NULL) {
         return true;
     }
     const unsigned error = ls_globals_set(&r->session, name, value, &err);
     if (error == 0) {
         ls_info("The cluster's setting %s was taken back. It is %s again", name, value);
+        json_object_set_new(own, name, json_string(value));
+        json_object_del(started_with, name);
     } else if (!ls_local_sql_has_met_lock(error)) {
         ls_warn("Cannot return %s to %s: %s. Restart this node to get that value", name, value,
                 err.text);
@@ -255,21 +309,47 @@ static void follow_rows(struct round *r)
     }
 }
 
-/* Without the file, a restart would not bring what is pending. */
+/* Without the file, a restart would bring the former values. */
 static void save_for_start(struct round *r)
 {
-    const char *lines = r->start_lines.len > 0 ? r->start_lines.text : "", *name;
+    struct ls_edit lines = {};
     struct ls_error err = {};
-    json_t *state;
+    const char *name;
+    json_t *value;
 
-    if (ls_shared_file_write(r->p->server.data_dir, lines, &err) == LS_OK) {
+    json_object_foreach(r->for_start, name, value)
+    {
+        char line[LINE_SIZE];
+
+        snprintf(line, sizeof(line), "%s=%s\n", name, json_string_value(value));
+        ls_edit_append(&lines, line, strlen(line));
+    }
+    if (ls_shared_file_write(r->p->server.data_dir, lines.len > 0 ? lines.text : "", &err) !=
+        LS_OK) {
+        json_object_foreach(r->for_start, name, value)
+        {
+            json_object_set_new(
+                r->waiting, name,
+                json_string("it cannot be saved in the data directory. Check that disk"));
+        }
+    }
+    free(lines.text);
+}
+
+/* A session keeps the values with which it began. Until the node is Synced it refuses the
+ * statements of clients, so these lose no work. */
+static void close_early_logins(struct round *r)
+{
+    json_auto_t *now = json_object();
+
+    if (atomic_load(&r->p->state.phase) != LS_PHASE_JOINED ||
+        ls_globals_read_for_logins(&r->session, now) != 0 || json_equal(now, absence.defaults)) {
         return;
     }
-    json_object_foreach(r->waiting, name, state)
-    {
-        if (strcmp(json_string_value(state), LS_SHARED_PENDING) == 0) {
-            json_string_set(state, "it cannot be saved in the data directory. Check that disk");
-        }
+    const size_t closed = ls_logins_close_after(&r->session, absence.last_login);
+    if (closed > 0) {
+        ls_info("Closed %zu connections that were made before this node had the cluster's settings",
+                closed);
     }
 }
 
@@ -299,7 +379,8 @@ static bool has_table(void)
 static bool run_round(struct ls_provider *p)
 {
     static unsigned logged_error;
-    struct round r = {.p = p, .rows = json_object(), .waiting = json_object()};
+    struct round r = {
+        .p = p, .rows = json_object(), .waiting = json_object(), .for_start = json_object()};
     const bool is_there = has_table();
     const bool needs_sql = is_there || !has_variables || json_object_size(done) > 0;
     unsigned error = !needs_sql || ls_own_session_open(&r.session) ? 0 : LS_ER_UNKNOWN_ERROR;
@@ -311,9 +392,17 @@ static bool run_round(struct ls_provider *p)
     if (error == 0 && is_there) {
         error = ls_own_session_query(&r.session, LS_SHARED_SELECT, take_row, r.rows);
     }
+    if (error == 0 && absence.is_on && absence.defaults == NULL &&
+        json_object_size(r.rows) + json_object_size(done) > 0) {
+        absence.defaults = json_object();
+        (void)ls_globals_read_for_logins(&r.session, absence.defaults);
+    }
     if (error == 0) {
         follow_rows(&r);
         save_for_start(&r);
+        if (absence.defaults != NULL && needs_sql && !r.is_unfinished) {
+            close_early_logins(&r);
+        }
         publish(&r);
     } else if (is_there && error != logged_error && error != LS_ER_NO_SUCH_TABLE &&
                !ls_local_sql_has_met_lock(error)) {
@@ -325,7 +414,7 @@ static bool run_round(struct ls_provider *p)
     if (needs_sql) {
         ls_own_session_close(&r.session);
     }
-    free(r.start_lines.text);
+    json_decref(r.for_start);
     json_decref(r.waiting);
     json_decref(r.rows);
     return error == 0 && !r.is_unfinished;
@@ -333,10 +422,31 @@ static bool run_round(struct ls_provider *p)
 
 /* ---- the thread ---- */
 
-static bool may_ask(struct ls_provider *p)
+static bool has_sql(struct ls_provider *p)
 {
-    return atomic_load(&p->state.storage_up) && ls_state_accepts_commits(p) &&
+    return atomic_load(&p->state.storage_up) && atomic_load(&p->state.phase) != LS_PHASE_CLOSED &&
            !ls_recover_server_is_starting() && !ls_server_is_shutting_down();
+}
+
+/* The cluster may change a setting while this node is away, and clients can still log in here. */
+static void begin_absence(void)
+{
+    struct ls_own_session session;
+
+    absence.is_on = true;
+    atomic_store(&holds_sync, true);
+    if (!ls_own_session_open(&session) || ls_logins_last(&session, &absence.last_login) != 0) {
+        absence.last_login = INT64_MAX;
+    }
+    ls_own_session_close(&session);
+}
+
+static void end_absence(void)
+{
+    json_decref(absence.defaults);
+    absence.defaults = NULL;
+    absence.is_on = false;
+    atomic_store(&holds_sync, false);
 }
 
 static void *run(void *provider)
@@ -351,14 +461,17 @@ static void *run(void *provider)
         }
         is_in_round = true;
         ls_mutex_unlock(&lock);
-        const bool is_ready = may_ask(p);
+        const bool is_ready = has_sql(p) && ls_state_accepts_commits(p);
         const int64_t applied = ls_monitor_position(&p->apply_order);
-        if (is_ready && applied != followed) {
+        if (is_ready && (applied != followed || absence.is_on)) {
             pause_us = POLL_US;
             if (run_round(p)) {
                 followed = applied;
-                atomic_store(&holds_sync, false);
+                end_absence();
             }
+        } else if (!absence.is_on && has_sql(p) && atomic_load(&p->state.phase) < LS_PHASE_JOINED) {
+            pause_us = FIRST_POLL_US;
+            begin_absence();
         }
         ls_mutex_lock(&lock);
         is_in_round = false;
@@ -370,7 +483,7 @@ static void *run(void *provider)
 
 static bool is_awaited(void)
 {
-    return atomic_load(&holds_sync) && has_table();
+    return atomic_load(&holds_sync) && (atomic_load(&has_start_settings) || has_table());
 }
 
 void ls_shared_settings_start(struct ls_provider *p)
@@ -378,10 +491,9 @@ void ls_shared_settings_start(struct ls_provider *p)
     if (ls_shared_is_ignored() || !ls_server_has_tables() || !ls_own_session_known()) {
         return;
     }
-    own = json_object();
-    done = json_object();
     has_variables = false;
-    ls_provider_options_each(p->options, take_option, NULL);
+    absence.is_on = true;
+    absence.last_login = 0;
     ls_cond_init(&changed);
     ls_mutex_lock(&lock);
     is_running = ls_thread_start(&thread, "ls-shared", run, p);
@@ -442,10 +554,7 @@ void ls_shared_settings_stop(void)
         ls_cond_destroy(&changed);
     }
     atomic_store(&holds_sync, false);
-    json_decref(own);
-    json_decref(done);
-    json_decref(started_with);
-    own = done = started_with = NULL;
+    forget();
 }
 
 json_t *ls_shared_settings_status(void)

@@ -3,7 +3,10 @@
  * A thread reads their table twice a second, if anything has been applied. It sets a row when that
  * is new or was set again, and never in between: an applier changes some variables for the time of
  * a statement, and an operator may override one. When a row goes, the setting returns to the value
- * with which this server has started. A row that cannot be set is reported, and stops nothing. */
+ * of the option files. A row that cannot be set is reported, and stops nothing.
+ *
+ * The next start has the rows from a copy (start_file.h). If the node learns of a change only when
+ * it catches up, it closes the sessions that have begun without it, before it becomes Synced. */
 #ifndef LS_PROVIDER_NODE_SHARED_SETTINGS_H
 #define LS_PROVIDER_NODE_SHARED_SETTINGS_H
 
@@ -11,7 +14,7 @@
 
 #include <jansson.h>
 
-/* Loads the provider's options that need a restart. Call it at init, after the given ones. */
+/* Loads the provider's options from that copy. Call it at init, after the given ones. */
 void ls_shared_settings_load(struct ls_provider *p);
 
 /* From then on, the node becomes Synced only when it has the settings, or has tried for some

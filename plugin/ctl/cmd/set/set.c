@@ -27,7 +27,7 @@ static const struct ls_ctl_option options[] = {
      "Give what is not shared to every member with data, but only if all of them answer.",
      .flag = &all},
     {"start-options", NULL,
-     "For a start script: print the shared settings that need a restart, one server option a line. "
+     "For a start script: print the shared settings, one server option a line. "
      "The argument may name the data directory.",
      .flag = &start_options},
     {0}};

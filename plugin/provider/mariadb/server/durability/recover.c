@@ -91,6 +91,19 @@ static bool is_dropped(const char *arg)
     return false;
 }
 
+static bool has_line(const char *lines, const char *line)
+{
+    const size_t len = strlen(line);
+
+    for (const char *at = lines; at != NULL && *at != '\0'; at += strspn(at, "\n")) {
+        if (strncmp(at, line, len) == 0 && at[len] == '\n') {
+            return true;
+        }
+        at += strcspn(at, "\n");
+    }
+    return false;
+}
+
 /* The last position in the output: "uuid:seqno", perhaps followed by ",domain-server-sequence". */
 static bool find_position(char *text, struct ls_gtid *out)
 {
@@ -142,7 +155,7 @@ static int run_child(char **args, size_t count, const struct ls_recover_job *job
     }
     find_paths(&paths);
     for (size_t i = 0; i < count; i++) {
-        if (i == 0 || !is_dropped(args[i])) {
+        if (i == 0 || !(is_dropped(args[i]) || has_line(job->without, args[i]))) {
             argv[n++] = resolved(&paths, args[i]);
         }
     }
@@ -233,7 +246,7 @@ enum ls_rc ls_recover_position(const char *dir, struct ls_gtid *out, struct ls_e
     char output[PATH_MAX];
     struct ls_gtid found;
     static const char *const options[] = {"--wsrep-recover"};
-    const struct ls_recover_job job = {options, 1, "/dev/null", output, has_position};
+    const struct ls_recover_job job = {options, 1, "/dev/null", output, has_position, NULL};
 
     /* An open storage engine has locked its files. */
     if ((ls_symbols.engines_up == NULL && !ls_mirror_is_open()) || ls_recover_storage_is_open()) {

@@ -13,6 +13,7 @@ struct ls_recover_job {
     size_t option_count;
     const char *input, *output;          /* paths */
     bool (*is_done)(const char *output); /* from then on a child that hangs is killed */
+    const char *without;                 /* arguments that it does not get, one a line; or NULL */
 };
 /* Only while the storage engine is closed. Returns as ls_process_run_self() does. */
 int ls_recover_run(const struct ls_recover_job *job);

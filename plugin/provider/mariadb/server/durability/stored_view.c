@@ -84,8 +84,8 @@ static bool has_result(const char *output)
 
 void ls_stored_view_read(struct ls_lineage *l)
 {
-    const struct ls_recover_job job = {options, sizeof(options) / sizeof(options[0]), QUERY_FILE,
-                                       OUTPUT_FILE, has_result};
+    const struct ls_recover_job job = {
+        options, sizeof(options) / sizeof(options[0]), QUERY_FILE, OUTPUT_FILE, has_result, NULL};
     struct ls_error err = {};
     char *text = NULL;
     size_t size;

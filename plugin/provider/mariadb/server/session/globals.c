@@ -18,13 +18,14 @@
 /* The server reads the value of each variable whose name passes. Those of replication take locks,
  * and crash it while it starts. */
 static const char list_query[] =
-    "SELECT LOWER(variable_name), global_value, variable_type = 'VARCHAR' "
+    "SELECT LOWER(variable_name), global_value, variable_type = 'VARCHAR', "
+    "variable_scope = 'SESSION' OR variable_name = 'REQUIRE_SECURE_TRANSPORT' "
     "FROM information_schema.system_variables WHERE variable_name NOT RLIKE "
     "'^(GTID_|MAX_RELAY_LOG_SIZE|REPLICATE_|RPL_|SLAVE_|SQL_SLAVE_|"
     "WSREP_(?!LOG_CONFLICTS|MAX_WS_|SLAVE_THREADS|SYNC_WAIT))' AND variable_scope <> 'SESSION "
     "ONLY'";
 
-enum { NAME, VALUE, IS_TEXT, COLUMNS };
+enum { NAME, VALUE, IS_TEXT, IS_AT_LOGIN, COLUMNS };
 
 /* A later server may have a variable for a file whose name matches a pattern of the rules. */
 static void take_variable(void *values, const struct ls_own_row *row)
@@ -40,6 +41,18 @@ static void take_variable(void *values, const struct ls_own_row *row)
 unsigned ls_globals_read(struct ls_own_session *s, json_t *values)
 {
     return ls_own_session_query(s, list_query, take_variable, values);
+}
+
+static void take_login_variable(void *values, const struct ls_own_row *row)
+{
+    if (row->count == COLUMNS && row->values[IS_AT_LOGIN][0] == '1') {
+        take_variable(values, row);
+    }
+}
+
+unsigned ls_globals_read_for_logins(struct ls_own_session *s, json_t *values)
+{
+    return ls_own_session_query(s, list_query, take_login_variable, values);
 }
 
 __attribute__((format(printf, 3, 4))) static unsigned

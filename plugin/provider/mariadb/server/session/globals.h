@@ -12,6 +12,8 @@
 
 /* Adds each variable that can be shared to the object, with its present value. */
 unsigned ls_globals_read(struct ls_own_session *s, json_t *values);
+/* Adds only those that act when a client logs in, as the defaults of its session do. */
+unsigned ls_globals_read_for_logins(struct ls_own_session *s, json_t *values);
 
 /* It also fails if the server takes another number than this. */
 unsigned ls_globals_set(struct ls_own_session *s, const char *name, const char *value,
