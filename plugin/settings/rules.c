@@ -112,6 +112,11 @@ static const char live[] =
     "ddl.build_* fc.* gcs.fc_limit gcs.fc_factor writer.stall_timeout sst.timeout ";
 
 static const char texts[] = "time_zone ";
+static const char in_seconds[] =
+    "*_timeout max_statement_time *_query_time slow_launch_time binlog_expire_logs_seconds "
+    "tcp_keepalive_time tcp_keepalive_interval ";
+static const char in_milliseconds[] =
+    "innodb_old_blocks_time thread_pool_stall_limit thread_pool_prio_kickup_timer ";
 static const char of_memory[] = "*_buffer_size innodb_buffer_pool_size binlog_*cache_size ";
 
 /* The bounds of a live setting keep a node able to commit, so that it can be taken back. Those of
@@ -161,6 +166,7 @@ static const struct {
 } aliases[] = {
     {"character_set_server", "collation_server"},
     {"transaction_isolation", "tx_isolation"},
+    {"default_time_zone", "time_zone"},
     {"expire_logs_days", "binlog_expire_logs_seconds"},
     {"binlog_space_limit", "max_binlog_total_size"},
     {"log_slow_query", "slow_query_log"},
@@ -244,6 +250,14 @@ bool ls_shared_may_differ(const char *name)
 bool ls_shared_is_text(const char *name)
 {
     return is_listed(texts, name);
+}
+
+double ls_shared_time_unit_us(const char *name)
+{
+    return strcmp(name, "expire_logs_days") == 0 ? 86400e6
+           : is_listed(in_seconds, name)         ? 1e6
+           : is_listed(in_milliseconds, name)    ? 1e3
+                                                 : 0;
 }
 
 enum ls_rc ls_shared_check_name(const char *name, struct ls_error *err)

@@ -8,6 +8,9 @@
 
 #include "wsrep/base/error.h"
 
+/* A server without a certificate refuses every login by TCP under this variable. */
+#define LS_SHARED_NEEDS_TLS "require_secure_transport"
+
 enum ls_shared_kind {
     LS_SHARED_UNLISTED,
     LS_SHARED_LIVE,       /* a running node takes it */
@@ -27,6 +30,8 @@ bool ls_shared_is_option(const char *name);
 bool ls_shared_may_differ(const char *name);
 /* It is shared although the server takes any text for it. */
 bool ls_shared_is_text(const char *name);
+/* The unit of a server variable that is a time; 0 for any other. */
+double ls_shared_time_unit_us(const char *name);
 /* The variable that holds what this one sets: a shorter or newer name for it has no row of its own.
  * Else `name`. */
 const char *ls_shared_stored_name(const char *name);

@@ -1,4 +1,4 @@
-/* Reads the network interfaces; see machine.h. */
+/* Reads the network interfaces and the control groups; see machine.h. */
 #include "wsrep/os/machine.h"
 
 #include "wsrep/base/hash.h"
@@ -6,7 +6,10 @@
 
 #include <arpa/inet.h>
 #include <ifaddrs.h>
+#include <limits.h>
 #include <netpacket/packet.h>
+#include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
@@ -15,11 +18,71 @@ bool ls_machine_is_container(void)
     return access(LS_CONTAINER_RUN_DIR, F_OK) == 0;
 }
 
+/* The kernel writes "max" for no limit. */
+static uint64_t limit_in(const char *path)
+{
+    FILE *f = fopen(path, "re");
+    char text[32] = "", *end;
+
+    if (f == NULL) {
+        return UINT64_MAX;
+    }
+    const bool is_read = fgets(text, sizeof(text), f) != NULL;
+    fclose(f);
+    const uint64_t limit = strtoull(text, &end, 10);
+    return is_read && end != text ? limit : UINT64_MAX;
+}
+
+/* A container may see its own group as the root of the tree, so a missing folder is no end. */
+static uint64_t lowest_limit(const char *root, const char *tree, char *group, const char *file)
+{
+    uint64_t lowest = UINT64_MAX;
+
+    for (char *end = group + strlen(group); end != NULL; end = strrchr(group, '/')) {
+        char path[PATH_MAX];
+
+        *end = '\0';
+        snprintf(path, sizeof(path), "%s/sys/fs/cgroup%s%s/%s", root, tree, group, file);
+        const uint64_t limit = limit_in(path);
+        lowest = limit < lowest ? limit : lowest;
+    }
+    return lowest;
+}
+
+uint64_t ls_machine_memory_limit(const char *root)
+{
+    char line[PATH_MAX / 2];
+    uint64_t lowest = UINT64_MAX;
+
+    snprintf(line, sizeof(line), "%s/proc/self/cgroup", root);
+    FILE *f = fopen(line, "re");
+    if (f == NULL) {
+        return lowest;
+    }
+    while (fgets(line, sizeof(line), f) != NULL) {
+        char *group = strstr(line, ":memory:");
+        uint64_t limit = UINT64_MAX;
+
+        line[strcspn(line, "\n")] = '\0';
+        if (strncmp(line, "0::", strlen("0::")) == 0) {
+            limit = lowest_limit(root, "", line + strlen("0::"), "memory.max");
+        } else if (group != NULL) {
+            limit =
+                lowest_limit(root, "/memory", group + strlen(":memory:"), "memory.limit_in_bytes");
+        }
+        lowest = limit < lowest ? limit : lowest;
+    }
+    fclose(f);
+    return lowest;
+}
+
 uint64_t ls_machine_memory(void)
 {
     const long pages = sysconf(_SC_PHYS_PAGES), size = sysconf(_SC_PAGESIZE);
+    const uint64_t physical = pages > 0 && size > 0 ? (uint64_t)pages * (uint64_t)size : 0;
+    const uint64_t limit = ls_machine_memory_limit("");
 
-    return pages > 0 && size > 0 ? (uint64_t)pages * (uint64_t)size : 0;
+    return limit < physical ? limit : physical;
 }
 
 /* False: it is no IP address, or one that says nothing of the machine. */

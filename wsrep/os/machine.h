@@ -19,7 +19,11 @@ struct ls_machine ls_machine_fingerprint(const char *host);
 /* This is a container of our image, whose first process supervises the server. */
 bool ls_machine_is_container(void);
 
-/* Its physical memory in bytes; 0: unknown. */
+/* The memory that this process can have, in bytes: the machine's, or the limit of its container or
+ * service. 0: unknown. */
 uint64_t ls_machine_memory(void);
+/* The lowest limit of this process's control group and those above it; UINT64_MAX: none. The paths
+ * of /proc and /sys are taken below `root`. */
+uint64_t ls_machine_memory_limit(const char *root);
 
 #endif

@@ -38,6 +38,7 @@ static ls_thread thread;
 static bool is_running, is_in_round;
 static json_t *shown_waiting; /* name: LS_SHARED_PENDING, or the reason */
 static json_int_t shown_stamp = -1;
+static _Atomic uint64_t memory; /* as of the last check, because the status is read often */
 static atomic_bool holds_sync, has_start_settings;
 
 /* Only the thread uses these, once it runs. Each is an object by names. */
@@ -132,6 +133,7 @@ static void forget(void)
 void ls_shared_settings_load(struct ls_provider *p)
 {
     forget();
+    memory = ls_machine_memory();
     own = json_object();
     done = json_object();
     started_with = json_object();
@@ -160,7 +162,8 @@ static enum ls_rc check(const char *name, const char *value, struct ls_error *er
     if (rc == LS_OK && json_object_get(own, name) == NULL) {
         rc = ls_error_set(err, LS_E_NOTFOUND, "this server has no such variable");
     }
-    return rc != LS_OK ? rc : ls_shared_check_memory(name, value, ls_machine_memory(), err);
+    memory = ls_machine_memory();
+    return rc != LS_OK ? rc : ls_shared_check_memory(name, value, memory, err);
 }
 
 /* optimizer_switch is stored with all flags of one series. This leaves out those that the server
@@ -572,7 +575,7 @@ json_t *ls_shared_settings_status(void)
         }
     }
     json_t *status = json_pack("{s:b, s:I, s:I, s:o}", "ignored", !is_running, "stamp", shown_stamp,
-                               "memory", (json_int_t)ls_machine_memory(), "waiting", waiting);
+                               "memory", (json_int_t)memory, "waiting", waiting);
     ls_mutex_unlock(&lock);
     return status;
 }

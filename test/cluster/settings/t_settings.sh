@@ -1,4 +1,4 @@
-# shellcheck shell=bash
+# shellcheck shell=bash disable=SC2016,SC2034 # for eval
 # A setting is changed once and reaches every node: one that is down, a replica, a joiner, and all after a crash or a full stop.
 # It can be listed and taken back.
 # shellcheck source=test/cluster/settings.sh
@@ -72,3 +72,13 @@ expect "verify finds the table equal" ctl_exits 0 1 verify
 
 must sql 1 "DROP TABLE mysql.lockstep_settings"
 expect "without the table, all are taken back" eventually has "1 2 3" max_connections 300
+
+expect "values as people write them" ctl_exits 0 1 set wait_timeout=5m slow_query_log=true max_allowed_packet=64MB default-time-zone=+01:00 \
+    collation_server=utf8mb4_bin character_set_server=utf8mb4 log.retention=2d
+expect "  mean what they say" has "1 2 3" "wait_timeout = 300 AND @@GLOBAL.slow_query_log AND @@GLOBAL.max_allowed_packet = 67108864 AND
+    @@GLOBAL.time_zone = '+01:00' AND @@GLOBAL.collation_server = 'utf8mb4_bin'" 1
+with_files() { in_space 2 "$(ctl_program)" --defaults-file="$(node_dir 2)/my.cnf" --user=app --socket="$(node_dir 2)/sock" "$@"; }
+overrides="wait_timeout overrides wait_timeout=777 in line [0-9]+ of .*/my.cnf"
+expect "the list names the line that a setting overrides" eval 'exits_with 0 with_files set --list && ctl_said "$overrides"'
+consult() { examine_files 2; }
+follow differences "wait_timeout overrides" "Remove it from that file" sed -i /^wait-timeout/d "$(node_dir 2)/my.cnf"

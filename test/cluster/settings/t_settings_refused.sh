@@ -15,6 +15,13 @@ expect "  and that it does not keep" has 1 innodb_max_dirty_pages_pct_lwm 0.0000
 expect "one that would stop all commits" refuses 4 "repl.max_ws_size must be a number of at least" repl.max_ws_size=10
 expect "more memory than a machine has" refuses 4 "on node1, innodb_buffer_pool_size is over 90%" innodb_buffer_pool_size=7T
 expect "a value with SQL in it" refuses 4 "must be a number, a word" "time_zone=SYSTEM', GLOBAL read_only='ON"
+expect "a time with the unit of a size" refuses 2 "wait_timeout is a time, so '5M' is ambiguous" wait_timeout=5M
+if has 1 have_ssl YES >/dev/null; then
+    expect "one that ends the command's own logins by TCP" eval 'ctl_exits 3 1 --skip-ssl set require_secure_transport=ON &&
+        ctl_said "a new session at .*:[0-9]+ fails"'
+else
+    expect "one that ends all logins by TCP" refuses 4 "node1 has no certificate for clients" require_secure_transport=ON
+fi
 expect "DEFAULT" refuses 2 "set --reset wait_timeout" wait_timeout=DEFAULT
 expect "a mix with an option of one node" refuses 4 "command of its own" pc.weight=2
 for setting in server_id=5 datadir=/tmp general_log_file=/tmp/x read_only=ON; do

@@ -3,6 +3,7 @@
 
 #include "gcomm/options/option_table.h"
 #include "plugin/ctl/cluster/members.h"
+#include "plugin/ctl/cluster/overridden_lines.h"
 #include "plugin/ctl/cluster/shared_settings.h"
 #include "plugin/settings/rules.h"
 #include "plugin/settings/table.h"
@@ -307,6 +308,24 @@ static void report_waiting(struct ls_doctor *d, const struct ls_ctl_node *n)
     }
 }
 
+static void report_overridden_lines(struct ls_doctor *d, const json_t *stored)
+{
+    const struct ls_ctl_node *n = ls_ctl_node_of_files(d->cluster);
+    json_auto_t *lines = n != NULL ? ls_ctl_overridden_lines(stored) : NULL;
+
+    LS_EACH_JSON (line, lines) {
+        const char *name = ls_ctl_json_get(line, "name");
+        LS_AUTO char *fix = ls_ctl_format(
+            "Remove it from that file. To use the option files, run `lockstepctl set --reset %s`.",
+            name);
+
+        ls_doctor_report(d, n, LS_DOCTOR_NOTE, fix,
+                         "The cluster's %s overrides %s in line %d of %s.", name,
+                         ls_ctl_json_get(line, "text"), (int)ls_ctl_json_number(line, "line", 0),
+                         ls_ctl_json_get(line, "path"));
+    }
+}
+
 static void compare(struct comparison *c, const struct shared *s, bool shows_values)
 {
     LS_AUTO_BUF struct ls_ctl_buf text = {};
@@ -446,4 +465,5 @@ void ls_doctor_check_differences(struct ls_doctor *d)
     LS_EACH_NODE (n, d->cluster) {
         report_waiting(d, n);
     }
+    report_overridden_lines(d, stored);
 }

@@ -3,6 +3,7 @@
 
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/cluster/facts.h"
+#include "plugin/ctl/cluster/overridden_lines.h"
 #include "plugin/ctl/cluster/shared_settings.h"
 #include "plugin/ctl/cluster/wait.h"
 #include "plugin/settings/rules.h"
@@ -290,6 +291,19 @@ static json_t *add_line(struct ls_ctl_table *t, struct survey *s, const char *na
                      "changed_by", json_object_get(row, "changed_by"), "nodes", all);
 }
 
+static json_t *say_overridden_lines(const struct survey *s)
+{
+    const struct ls_ctl_node *n = ls_ctl_node_of_files(s->c);
+    json_t *lines = n != NULL ? ls_ctl_overridden_lines(s->rows) : json_array();
+
+    LS_EACH_JSON (line, lines) {
+        ls_ctl_say(LS_CTL_PLAIN, "The cluster's %s overrides %s in line %d of %s on this machine.",
+                   ls_ctl_json_get(line, "name"), ls_ctl_json_get(line, "text"),
+                   (int)ls_ctl_json_number(line, "line", 0), ls_ctl_json_get(line, "path"));
+    }
+    return lines;
+}
+
 enum ls_ctl_exit ls_set_report_list(struct ls_ctl_cluster *c)
 {
     LS_AUTO_BY(free_survey) struct survey s = {};
@@ -316,6 +330,7 @@ enum ls_ctl_exit ls_set_report_list(struct ls_ctl_cluster *c)
         }
         ls_ctl_table_print(t);
     }
-    ls_ctl_print_json(json_pack("{s:o}", "settings", settings));
+    ls_ctl_print_json(json_pack("{s:o, s:o}", "settings", settings, "overridden_lines",
+                                say_overridden_lines(&s)));
     return advise(&s);
 }

@@ -5,6 +5,7 @@
 #include "gcomm/options/option_table.h"
 #include "gcomm/options/provider_options.h"
 #include "plugin/ctl/cli/output.h"
+#include "plugin/ctl/cmd/set/value.h"
 #include "plugin/settings/rules.h"
 #include "wsrep/base/alloc.h"
 #include "wsrep/base/text.h"
@@ -52,26 +53,12 @@ static enum ls_rc add_options(struct ls_set_request *r, const struct ls_options 
             ls_option_describe_unknown(known, pair.name, err);
             return LS_E_INVAL;
         }
-        LS_TRY(ls_options_check(known, pair.name, pair.value, LS_OPT_START, err));
-        add(r, ls_strdup(pair.name), ls_strdup(pair.value));
+        LS_AUTO char *value = NULL;
+        LS_TRY(ls_set_read_value(pair.name, pair.value, &value, err));
+        LS_TRY(ls_options_check(known, pair.name, value, LS_OPT_START, err));
+        add(r, ls_strdup(pair.name), ls_strdup(value));
     }
     return rc == LS_E_NOTFOUND ? LS_OK : rc;
-}
-
-/* As SQL and a command line both take it. */
-static char *plain_value(const char *name, const char *value)
-{
-    struct ls_error err;
-    int64_t number;
-    bool on;
-
-    if (ls_shared_kind_of(name) == LS_SHARED_AT_START &&
-        ls_shared_check(name, "ON", &err) == LS_OK && ls_option_parse_bool(value, &on)) {
-        return ls_strdup(on ? "ON" : "OFF");
-    }
-    return isdigit((unsigned char)value[0]) && ls_option_parse_int(value, &number)
-               ? ls_ctl_format("%lld", (long long)number)
-               : ls_strdup(value);
 }
 
 static enum ls_rc add_variable(struct ls_set_request *r, const char *text, struct ls_error *err)
@@ -88,8 +75,10 @@ static enum ls_rc add_variable(struct ls_set_request *r, const char *text, struc
         return ls_error_set(err, LS_E_INVAL,
                             "to take a setting back, run 'lockstepctl set --reset %.64s'", given);
     }
-    char *name = ls_set_name(given, strlen(given));
-    add(r, name, plain_value(name, value));
+    LS_AUTO char *name = ls_set_name(given, strlen(given));
+    char *plain;
+    LS_TRY(ls_set_read_value(name, value, &plain, err));
+    add(r, ls_strdup(name), plain);
     return LS_OK;
 }
 
@@ -171,7 +160,8 @@ enum ls_rc ls_set_request_check_shared(const struct ls_set_request *r, const cha
         *refused = p->name;
         if (is_for_node(p->name)) {
             return ls_error_set(err, LS_E_INVAL,
-                                "%s is not kept for all nodes. Give it in a command of its own",
+                                "%s is not stored with the other settings. Give it in a command of "
+                                "its own",
                                 p->name);
         }
         LS_TRY(ls_shared_check(stored, p->value, err));

@@ -15,7 +15,7 @@ struct ls_set_request {
 };
 
 void ls_set_request_free(struct ls_set_request *r);
-/* Checks only what holds for both ways. A variable's number has lost its K, M or G. */
+/* Checks only what holds for both ways. A value has lost its unit; see value.h. */
 enum ls_ctl_exit ls_set_request_parse(struct ls_set_request *r,
                                       const struct ls_ctl_list *arguments);
 /* In lower case, and with "_" for "-"; for free(). */

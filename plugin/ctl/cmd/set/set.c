@@ -221,7 +221,7 @@ const struct ls_ctl_command ls_ctl_set_command = {
         "It needs `SUPER`, and to share a setting all rights on `mysql.lockstep_settings`. It "
         "exits with 1 if a running node lacks a setting that is not pending.\n\n"
         "The JSON has `changed` (`node`, `option`, `value`, and a shared one's `state`), or with "
-        "`--list`, `settings`.",
+        "`--list`, `settings` and this machine's `overridden_lines`.",
     .options = options,
     .flags = LS_CTL_CONNECTS,
     .run = run,

@@ -3,6 +3,7 @@
 #include "plugin/ctl/cmd/set/store.h"
 
 #include "plugin/ctl/cli/output.h"
+#include "plugin/ctl/cluster/login.h"
 #include "plugin/ctl/cluster/members.h"
 #include "plugin/ctl/cluster/shared_settings.h"
 #include "plugin/ctl/cluster/wait.h"
@@ -90,21 +91,49 @@ static enum ls_rc try_variable(struct ls_ctl_node *n, const struct ls_set_pair *
     return ls_shared_check(stored, value, err);
 }
 
+/* SET GLOBAL character_set_server would ignore character_set_collations, and replace a collation
+ * that belongs to the character set. An option file does neither. For free(); NULL: see n->error.
+ */
+static char *collation_for(struct ls_ctl_node *n, const char *charset)
+{
+    return ls_ctl_value(n,
+                        "SELECT IF(CHARSET(v) = @@GLOBAL.character_set_server, "
+                        "@@GLOBAL.collation_server, COLLATION(v)) FROM (SELECT CONVERT('' USING "
+                        "`%s`) AS v) t",
+                        charset);
+}
+
+/* SQL takes fewer words for a switch than an option file does. */
+static const char *as_switch(const char *value, const char *had)
+{
+    bool on;
+
+    return (strcmp(had, "ON") == 0 || strcmp(had, "OFF") == 0) && !ls_shared_is_number(value) &&
+                   ls_option_parse_bool(value, &on)
+               ? (on ? "ON" : "OFF")
+               : value;
+}
+
 /* Adds what is to be stored to `values`, and what the node had to `before`. */
 static enum ls_rc try_pair(struct ls_ctl_node *n, const struct ls_set_pair *given, json_t *values,
                            json_t *before, struct ls_error *err)
 {
     LS_AUTO char *stored = ls_ctl_format("%s", ls_shared_stored_name(given->name));
-    /* An older series lacks the newer name of a variable. */
-    const struct ls_set_pair *p = json_object_get(n->variables, given->name) != NULL
-                                      ? given
-                                      : &(struct ls_set_pair){stored, given->value};
     LS_AUTO char *had = ls_ctl_shared_value(n, stored);
     const bool is_live = ls_shared_kind_of(stored) == LS_SHARED_LIVE;
+    const bool is_charset = strcmp(given->name, "character_set_server") == 0;
 
     if (had == NULL) {
-        return ls_error_set(err, LS_E_NOTFOUND, "it has no variable %s", p->name);
+        return ls_error_set(err, LS_E_NOTFOUND, "it has no variable %s", stored);
     }
+    LS_AUTO char *value = is_charset ? collation_for(n, given->value)
+                                     : ls_ctl_format("%s", ls_shared_is_option(stored)
+                                                               ? given->value
+                                                               : as_switch(given->value, had));
+    LS_TRY(ls_check_query(value != NULL, n, err));
+    /* An older series lacks the newer name of a variable. */
+    const bool has_name = !is_charset && json_object_get(n->variables, given->name) != NULL;
+    const struct ls_set_pair *p = &(struct ls_set_pair){has_name ? given->name : stored, value};
     if (is_live && !set_on(n, p->name, p->value)) {
         if (n->mysql == NULL) { /* the statement may still succeed */
             json_object_set_new(before, stored, ls_ctl_json_text(had));
@@ -122,14 +151,56 @@ static enum ls_rc try_pair(struct ls_ctl_node *n, const struct ls_set_pair *give
 }
 
 /* A later command must be able to take the setting back. */
-static enum ls_rc try_login(const struct ls_ctl_node *n, struct ls_error *err)
+static enum ls_rc try_login(const char *address, struct ls_error *err)
 {
-    LS_AUTO_NODE struct ls_ctl_node *second = ls_ctl_node_new(n->address);
+    LS_AUTO_NODE struct ls_ctl_node *second = ls_ctl_node_new(address);
     json_auto_t *rows = ls_ctl_connect(second) ? ls_ctl_shared_rows(second) : NULL;
 
     return rows != NULL
                ? LS_OK
-               : ls_error_set(err, LS_E_IO, "a new session fails with it: %.400s", second->error);
+               : ls_error_set(err, LS_E_IO, "a new session at %.100s fails with it: %.400s",
+                              address, second->error);
+}
+
+/* Returns the address at which clients reach a node that we reach by its socket, if this command
+ * can log in there. For free(). */
+static char *client_address(const struct ls_ctl_cluster *c, const struct ls_ctl_node *n)
+{
+    LS_AUTO_MEMBERS members = ls_ctl_members_of(n);
+    bool is_refused = false;
+
+    /* The server would log one more refused login. */
+    LS_EACH_NODE (other, c) {
+        is_refused = is_refused || (other->mysql == NULL && ls_ctl_login_refused(other));
+    }
+    LS_EACH_MEMBER (m, &members) {
+        if (m->self && m->address[0] != '\0' && ls_ctl_is_local(n) && !is_refused &&
+            try_login(m->address, &(struct ls_error){}) == LS_OK) {
+            return ls_ctl_format("%s", m->address);
+        }
+    }
+    return NULL;
+}
+
+/* The trial shows this for one node at most. */
+static enum ls_rc check_certificates(const struct ls_ctl_cluster *c, const struct ls_set_request *r,
+                                     struct ls_error *err)
+{
+    bool on = false;
+
+    for (const struct ls_set_pair *p = r->pairs; p < r->pairs + r->count; p++) {
+        (void)(strcmp(p->name, LS_SHARED_NEEDS_TLS) == 0 && ls_option_parse_bool(p->value, &on));
+    }
+    LS_EACH_NODE (n, c) {
+        if (on && n->mysql != NULL && strcmp(ls_ctl_variable(n, "have_ssl"), "YES") != 0) {
+            return ls_error_set(
+                err, LS_E_INVAL,
+                "%s has no certificate for clients, so " LS_SHARED_NEEDS_TLS
+                " would refuse each login by TCP. Give it ssl_cert and ssl_key first",
+                n->name);
+        }
+    }
+    return LS_OK;
 }
 
 static void end_trial(struct ls_ctl_node *n, json_t *before)
@@ -201,17 +272,22 @@ enum ls_ctl_exit ls_set_store(struct ls_ctl_cluster *c, const struct ls_set_requ
     struct ls_error err;
 
     LS_TRY(check_memory(c, r));
+    if (check_certificates(c, r, &err) != LS_OK) {
+        return ls_ctl_fail(LS_CTL_REFUSED, "Nothing was changed: %s", err.text);
+    }
     struct ls_ctl_node *n = choose_node(c);
     if (n == NULL) {
         return LS_CTL_REFUSED;
     }
     await_first_round(n);
+    LS_AUTO char *by_tcp = client_address(c, n);
     json_auto_t *rows = ls_ctl_shared_rows(n);
     enum ls_rc rc = ls_check_query(rows != NULL, n, &err);
     for (size_t i = 0; i < r->count && rc == LS_OK; i++) {
         rc = try_pair(n, &r->pairs[i], values, before, &err);
     }
-    rc = rc != LS_OK ? rc : try_login(n, &err);
+    rc = rc != LS_OK ? rc : try_login(n->address, &err);
+    rc = rc != LS_OK || by_tcp == NULL ? rc : try_login(by_tcp, &err);
     if (rc != LS_OK) {
         end_trial(n, before);
         return ls_ctl_fail(LS_CTL_FAILED, "Nothing was changed: the trial on %s has failed: %s",

@@ -7,6 +7,7 @@
 #include "gcomm/options/typed_value.h"
 #include "plugin/server/constants.h"
 #include "plugin/settings/rules.h"
+#include "wsrep/base/options.h"
 
 #include <stdarg.h>
 #include <stdio.h>
@@ -102,6 +103,13 @@ unsigned ls_globals_set(struct ls_own_session *s, const char *name, const char *
 
     if (ls_shared_is_option(name)) {
         return set_option(s, name, value, err);
+    }
+    bool on = false;
+    if (strcmp(name, LS_SHARED_NEEDS_TLS) == 0 && ls_option_parse_bool(value, &on) && on &&
+        ls_own_session_query(s, "SELECT @@have_ssl", take_value, taken) == 0 &&
+        strcmp(taken, "YES") != 0) {
+        ls_error_set(err, LS_E_INVAL, "this server has no certificate for clients");
+        return LS_ER_UNKNOWN_ERROR;
     }
     if (!ls_shared_is_number(value)) {
         return execute(s, err, "SET GLOBAL %s = '%s'", name, value);
