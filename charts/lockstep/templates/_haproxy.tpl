@@ -17,10 +17,7 @@ lists every node that a cluster can have, so that another number of nodes restar
 {{- $changes := dict
   "maxconn 4000" (printf "maxconn %d" (int .Values.proxy.maxConnections))
   "maxconn 8200" (printf "maxconn %d\n    nbthread 2" (add 200 (mul 2 .Values.proxy.maxConnections)))
-  "mode tcp" "mode tcp\n    option tcpka"
   "timeout connect 2s" "timeout connect 1s"
-  "timeout client  1h" "timeout client  24h"
-  "timeout server  1h" "timeout server  24h"
   "on-marked-down shutdown-sessions" "on-marked-down shutdown-sessions\n    default-server downinter 250 resolvers cluster resolve-prefer ipv4 init-addr none"
   "inspect-delay 1500ms" "inspect-delay 1s"
   "bind :3306" "bind \"${POD_IP}:3306\",127.0.0.1:3306"

@@ -24,6 +24,10 @@ same "the PROXY protocol is for the nodes alone" "3 of 4" \
 same "the ports cannot use up the proxy's connections" yes \
     "$(config a=10.0.0.1 | awk '$1 == "bind" && $2 ~ /^:/ { ports++ } $1 == "maxconn" { if (all) { sum += $2; ports-- } else all = $2 }
         END { if (ports == 0 && all - sum > 100) print "yes" }')"
+for example in "$examples"/haproxy-*.cfg; do
+    same "${example##*/} leaves it to the server to end a session" "24d 24d" \
+        "$(sed -n '/^defaults/,/^$/s/^    timeout \(client\|server\)  *//p' "$example" | xargs)"
+done
 same "a running proxy takes no name" 2 "$(config a=a.example --runtime 2>/dev/null; echo $?)"
 
 for wrong in db1 =10.0.0.1 a= 'a b=10.0.0.1' 'a=10.0.0.1 backup' $'a=x\nglobal' a=0.0.0.0 a=x:0 a=x:70000 'a=x#y' \
