@@ -25,9 +25,21 @@ for i in 1 2; do must session_open admin$i $i; done
 
 expect "an idle cluster has no finding" ctl_exits 0 1 diagnose
 expect "  and says so" ctl_said '^No client waits for a lock\.$'
+expect "  and that nothing is slow" ctl_said '^Nothing is slow now\.$'
 load_start a 1 t.k
 sees_commits() { ctl_exits 0 2 diagnose && ctl_said '^node1 commits [0-9]+ transactions a second' && ctl_said '%  waiting for a quorum'; }
 expect "under load it shows the steps of another node's commits" eventually sees_commits
+is_calm() { sees_commits && ctl_said '^Nothing is slow now' && ! grep -iE 'flow control|: see ' "$LS_WORK/ctl.out"; }
+expect "  and names no cause while they are fast" eventually is_calm
+
+say "  node2 triggers flow control"
+must ctl_exits 0 2 set --temporary fc.time_limit=PT0S
+must session_open reader 2
+session reader "SET wsrep_sync_wait = 0; LOCK TABLES t.k READ"
+expect "node1 has measured the pause" eventually finds 1 "j['nodes'][0]['commits']['flow_control'] and not j['calm']"
+expect "  and says so" eval "ctl_exits 1 1 diagnose && ctl_said '^  Flow control has paused this node' && ! grep 'Nothing is slow' '$LS_WORK/ctl.out'"
+session reader "UNLOCK TABLES"
+must ctl_exits 0 2 set --temporary fc.time_limit=PT5S
 load_stop a
 
 say "  an idle transaction on node2 holds a row"
@@ -78,3 +90,6 @@ expect "  and the nodes are equal" tables_equal "1 2" t.k t.c
 client 1 --user=plain -e "/* lockstep activity */ SELECT * FROM information_schema.SESSION_STATUS;
     /* lockstep log */ SELECT * FROM information_schema.SESSION_STATUS" --comments >"$LS_WORK/seen"
 expect "an ordinary account gets neither list" eval "grep -q LOCKSTEP_VERSION '$LS_WORK/seen' && ! grep -E 'LOCKSTEP_(ACTIVITY|LOG)_ROW' '$LS_WORK/seen'"
+
+must node_stop 2
+expect "a missing node is named in one sentence" eventually eval "ctl_exits 1 1 diagnose && ctl_said '^node2 is missing: '"

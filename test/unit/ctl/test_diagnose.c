@@ -1,5 +1,6 @@
 /* What `diagnose` keeps of a log, and the blockers of graphs that a cluster rarely shows. */
 #include "plugin/ctl/cmd/diagnose/blockers.h"
+#include "plugin/ctl/cmd/diagnose/calm.h"
 #include "plugin/ctl/cmd/diagnose/log_filter.h"
 
 #include <setjmp.h>
@@ -120,12 +121,49 @@ static void test_readers_share_an_id(void **state)
                     "1 maybe blocks 1: KILL 1;2 maybe blocks 1: KILL 2;");
 }
 
+/* Each case changes one member of a node under light load. */
+static void test_calm_only_without_a_cause(void **state)
+{
+    static const struct {
+        const char *change;
+        bool is_calm;
+    } cases[] = {
+        {"{}", true},
+        {"{\"commits\": {\"in_flight\": 0}}", true},
+        {"{\"commits\": {\"in_flight\": 0.02}}", true},
+        {"{\"commits\": {\"in_flight\": 1}}", false},
+        {"{\"commits\": {\"ms_each\": 150}}", false},
+        {"{\"commits\": {\"ms_each\": 2, \"flow_control\": true}}", false},
+        {"{\"sessions\": {\"row_waits\": 1}}", false},
+        {"{\"sessions\": {\"metadata_waits\": 1}}", false},
+        {"{\"sessions\": {\"longest\": {}}}", false},
+        {"{\"waits\": [\"no quorum answers it\"]}", false},
+        {"{\"receive_queue\": 500}", false},
+        {"{\"error\": \"is missing\"}", false},
+    };
+
+    for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+        json_t *node = json_pack("{s:{s:f, s:f}, s:i}", "commits", "ms_each", 2.0, "in_flight", 0.9,
+                                 "receive_queue", 1);
+
+        assert_int_equal(json_object_update_new(node, json_loads(cases[i].change, 0, NULL)), 0);
+        json_auto_t *diagnosis = json_pack("{s:[], s:[o]}", "blockers", "nodes", node);
+        if (ls_diagnose_is_calm(diagnosis) != cases[i].is_calm) {
+            fail_msg("%s", cases[i].change);
+        }
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(test_log_keeps_own_words),  cmocka_unit_test(test_log_loses_values),
-        cmocka_unit_test(test_chain_of_both_kinds),  cmocka_unit_test(test_cycle_of_both_kinds),
-        cmocka_unit_test(test_no_kill_for_a_commit), cmocka_unit_test(test_readers_share_an_id),
+        cmocka_unit_test(test_log_keeps_own_words),
+        cmocka_unit_test(test_log_loses_values),
+        cmocka_unit_test(test_chain_of_both_kinds),
+        cmocka_unit_test(test_cycle_of_both_kinds),
+        cmocka_unit_test(test_no_kill_for_a_commit),
+        cmocka_unit_test(test_readers_share_an_id),
+        cmocka_unit_test(test_calm_only_without_a_cause),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

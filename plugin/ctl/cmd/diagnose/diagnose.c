@@ -2,6 +2,7 @@
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/cluster/facts.h"
 #include "plugin/ctl/cmd/diagnose/blockers.h"
+#include "plugin/ctl/cmd/diagnose/calm.h"
 #include "plugin/ctl/cmd/diagnose/gather.h"
 #include "plugin/ctl/cmd/diagnose/print.h"
 #include "plugin/ctl/cmd/diagnose/report.h"
@@ -63,7 +64,7 @@ static json_t *waits_of(const struct ls_ctl_node *n)
 
 /* The mean number of commits at a step, divided by their rate, is the time that each spends there.
  */
-static json_t *commits_of(const json_t *row)
+static json_t *commits_of(const json_t *row, bool was_paused)
 {
     const double seconds = json_number_value(json_object_get(row, "seconds"));
     const double rate = (double)ls_ctl_json_number(row, "commits", 0) / seconds;
@@ -78,9 +79,9 @@ static json_t *commits_of(const json_t *row)
     {
         in_flight += json_number_value(mean);
     }
-    return json_pack("{s:f, s:f, s:o*, s:O*}", "per_second", rate, "in_flight", in_flight,
+    return json_pack("{s:f, s:f, s:o*, s:O*, s:b}", "per_second", rate, "in_flight", in_flight,
                      "ms_each", rate > 0 ? json_real(1000 * in_flight / rate) : NULL, "steps",
-                     steps);
+                     steps, "flow_control", was_paused);
 }
 
 static json_t *describe_node(const struct ls_ctl_node *n, const json_t *answer)
@@ -99,8 +100,9 @@ static json_t *describe_node(const struct ls_ctl_node *n, const json_t *answer)
         "{s:o, s:O*, s:o, s:o*, s:o*, s:o*, s:o*, s:o*}", "name", ls_ctl_json_text(n->name),
         "error", json_object_get(answer, "error"), "waits", waits_of(n), "sessions",
         json_object_get(answer, "error") == NULL ? ls_blockers_count_sessions(answer) : NULL,
-        "commits", commits_of(ls_diagnose_row(answer, "commits")), "log_sync_ms",
-        sync_ms[0] != '\0' ? json_real(strtod(sync_ms, NULL)) : NULL, "rtt_ms",
+        "commits",
+        commits_of(ls_diagnose_row(answer, "commits"), ls_ctl_json_true(answer, "paused")),
+        "log_sync_ms", sync_ms[0] != '\0' ? json_real(strtod(sync_ms, NULL)) : NULL, "rtt_ms",
         rtt_ms > 0 ? json_real(rtt_ms) : NULL, "receive_queue",
         queue >= 0 ? json_integer(queue) : NULL);
 }
@@ -115,11 +117,13 @@ static json_t *diagnose(const struct ls_ctl_cluster *c, const json_t *answers)
         json_array_append_new(nodes, describe_node(n, json_array_get(answers, n_index)));
     }
     LS_EACH_JSON (node, absent) {
-        json_array_append_new(nodes,
-                              json_pack("{s:O*, s:O*}", "name", json_object_get(node, "name"),
-                                        "error", json_object_get(node, "problem")));
+        json_array_append_new(nodes, json_pack("{s:O*, s:O*, s:b}", "name",
+                                               json_object_get(node, "name"), "error",
+                                               json_object_get(node, "problem"), "missing", true));
     }
-    return json_pack("{s:o, s:o}", "blockers", blockers, "nodes", nodes);
+    json_t *diagnosis = json_pack("{s:o, s:o}", "blockers", blockers, "nodes", nodes);
+    json_object_set_new(diagnosis, "calm", json_boolean(ls_diagnose_is_calm(diagnosis)));
+    return diagnosis;
 }
 
 static bool has_finding(const json_t *diagnosis)
@@ -180,11 +184,12 @@ const struct ls_ctl_command ls_ctl_diagnose_command = {
         "Names the connections whose row locks or metadata locks others wait for, on any node. The "
         "oldest comes first, with its account, age, waiters and the `KILL`. Then it shows where "
         "commits spend their time, from half a second of samples. Statements are shown without "
-        "their literals.\n\n"
+        "their literals. It says that nothing is slow if no client waits or runs for long, commits "
+        "take under 100 ms, and no node is paused or has 100 write-sets queued.\n\n"
         "It needs `PROCESS`, and `SUPER` for a report's logs. Root on a node gets an answer even "
         "if the server has no connection left.\n\n"
         "It exits with 1 if a blocker is 2 s old, or a node reports a wait or could not be asked, "
-        "unless it has written a `--report`. The JSON has `blockers` and `nodes`.",
+        "unless it has written a `--report`. The JSON has `blockers`, `nodes` and `calm`.",
     .options = options,
     .flags = LS_CTL_CONNECTS,
     .run = run,

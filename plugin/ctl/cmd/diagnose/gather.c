@@ -12,6 +12,7 @@
 #define FULL_US 3000000
 #define RETRY_US 50000
 #define SAMPLING_US 1000000
+#define PAUSED_NS "wsrep_flow_control_paused_ns"
 #define ANSWER_BYTES_MAX (64 << 20)
 
 #define ROW(name, columns, query) {name, query},
@@ -50,6 +51,16 @@ const json_t *ls_diagnose_row(const json_t *answer, const char *kind)
     return NULL;
 }
 
+/* Compares the node's status from before the samples with its counter after them. */
+static bool was_paused(struct ls_ctl_node *n)
+{
+    json_auto_t *rows = ls_ctl_rows(n, "SHOW GLOBAL STATUS LIKE '" PAUSED_NS "'");
+
+    return ls_ctl_status_is(n, "wsrep_flow_control_active", "true") ||
+           ls_ctl_json_number(json_array_get(rows, 0), "Value", 0) >
+               ls_ctl_status_number(n, PAUSED_NS, INT64_MAX);
+}
+
 /* Stops at the first failure, which n->error has. */
 static void ask_by_sql(struct ls_ctl_node *n, size_t index, void *ctx)
 {
@@ -68,6 +79,7 @@ static void ask_by_sql(struct ls_ctl_node *n, size_t index, void *ctx)
         ok = json_object_set_new(answer, queries[i].name, ls_ctl_rows(n, "%s", queries[i].text)) ==
              0;
     }
+    json_object_set_new(answer, "paused", json_boolean(ok && was_paused(n)));
 }
 
 static void ask_by_socket(const struct ls_ctl_node *n, json_t *answer)

@@ -3,6 +3,7 @@
 
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/cmd/diagnose/blockers.h"
+#include "plugin/ctl/cmd/diagnose/calm.h"
 
 #include <inttypes.h>
 #include <string.h>
@@ -10,14 +11,16 @@
 #define BLOCKERS_SHOWN 5
 #define LOCKS_SHOWN 3
 
+/* Every commit passes these, so none names a cause. */
 static const struct {
     const char *name, *meaning;
+    const char *column; /* of the table above, which helps if commits are slow */
 } steps[] = {
-    {"send", "waiting to be sent: flow control pauses them, or the link is full"},
-    {"quorum", "waiting for a quorum to store them: see LOG SYNC and ROUND TRIP"},
-    {"turn", "waiting for earlier write-sets to commit on this node: see QUEUE"},
-    {"engine", "committing in InnoDB and the binary log"},
-    {"finish", "waiting for the last sync or for other nodes, before the OK"},
+    {"send", "being sent", NULL},
+    {"quorum", "waiting for a quorum to store them", "LOG SYNC and ROUND TRIP"},
+    {"turn", "waiting for earlier write-sets to commit on this node", "QUEUE"},
+    {"engine", "committing in InnoDB and the binary log", NULL},
+    {"finish", "waiting for the last sync or for other nodes, before the OK", NULL},
 };
 #define STEPS (sizeof(steps) / sizeof(steps[0]))
 
@@ -137,7 +140,8 @@ static void print_waits(const json_t *nodes)
             ls_ctl_blank_line();
         }
         if (error[0] != '\0') {
-            ls_ctl_say(LS_CTL_BAD, "%s could not be asked: %s.", name, error);
+            ls_ctl_say(LS_CTL_BAD, "%s %s%s.", name,
+                       ls_ctl_json_true(node, "missing") ? "" : "could not be asked: ", error);
         }
         LS_EACH_JSON (wait, waits) {
             ls_ctl_say(LS_CTL_WARN, "%s: %s.", name, json_string_value(wait));
@@ -189,6 +193,7 @@ static void print_commits(const json_t *node)
 {
     const json_t *commits = json_object_get(node, "commits");
     const double in_flight = real_of(commits, "in_flight"), rate = real_of(commits, "per_second");
+    const bool is_slow = ls_diagnose_has_slow_commits(node);
 
     ls_ctl_blank_line();
     if (rate > 0) {
@@ -202,9 +207,16 @@ static void print_commits(const json_t *node)
         const double share = real_of(json_object_get(commits, "steps"), steps[i].name) / in_flight;
 
         if (share >= 0.005) {
-            ls_ctl_say(share > 0.5 ? LS_CTL_BOLD : LS_CTL_PLAIN, "  %3.0f%%  %s", 100 * share,
-                       steps[i].meaning);
+            const bool stands_out = is_slow && share > 0.5;
+            const bool has_column = stands_out && steps[i].column != NULL;
+
+            ls_ctl_say(stands_out ? LS_CTL_BOLD : LS_CTL_PLAIN, "  %3.0f%%  %s%s%s", 100 * share,
+                       steps[i].meaning, has_column ? ": see " : "",
+                       has_column ? steps[i].column : "");
         }
+    }
+    if (ls_ctl_json_true(commits, "flow_control")) {
+        ls_ctl_say(LS_CTL_WARN, "  Flow control has paused this node during the samples.");
     }
 }
 
@@ -217,14 +229,21 @@ void ls_diagnose_print(const json_t *diagnosis)
     print_waits(nodes);
     print_nodes(nodes);
     LS_EACH_JSON (node, nodes) {
-        has_sampled |= json_object_get(node, "commits") != NULL;
-        if (real_of(json_object_get(node, "commits"), "in_flight") > 0) {
-            has_seen = true;
+        const json_t *commits = json_object_get(node, "commits");
+
+        has_sampled |= commits != NULL;
+        has_seen |= real_of(commits, "in_flight") > 0;
+        if (real_of(commits, "in_flight") > 0 &&
+            (real_of(commits, "per_second") > 0 || ls_diagnose_has_slow_commits(node))) {
             print_commits(node);
         }
     }
     if (has_sampled && !has_seen) {
         ls_ctl_blank_line();
         ls_ctl_say(LS_CTL_PLAIN, "No commit was in flight during the samples.");
+    }
+    if (ls_diagnose_is_calm(diagnosis)) {
+        ls_ctl_blank_line();
+        ls_ctl_say(LS_CTL_GOOD, "Nothing is slow now.");
     }
 }
