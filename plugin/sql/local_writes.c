@@ -93,7 +93,8 @@ void ls_local_write_word(const char *db, const char *table, enum ls_local_write_
 {
     snprintf(out, LS_LOCAL_WRITE_TEXT_SIZE, "Table '%.100s.%.100s' is not in InnoDB, so %s. %s", db,
              table,
-             kind == LS_LOCAL_WRITE_ROWS ? "the other nodes would not get this write"
-                                         : "it could not be filled again, and was not emptied",
+             kind == LS_LOCAL_WRITE_ROWS
+                 ? "the other nodes would not get this write"
+                 : "its rows were kept: the cluster would refuse to load them again",
              advice_for(role_of(db, table)));
 }

@@ -27,6 +27,7 @@ follow quorum "" "One of them can be an arbitrator" arbitrator_launch 3
 must ctl_exits 0 1 set pc.weight=2
 follow quorum "3 members" "less than half of the total pc.weight" ctl_exits 0 1 set pc.weight=1
 must space_cut 3
+advised quorum "" "Bring back the missing members"
 follow missing-nodes arbitrator3 "" space_mend 3
 
 must sql 2 "SET wsrep_on=OFF; ALTER TABLE t.k COMMENT 'early', ADD KEY twice (k)"

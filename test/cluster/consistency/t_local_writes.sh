@@ -36,7 +36,7 @@ done
 expect_same "  and no node has changed" "1 1 0/1 1 0" "$(both "SELECT COUNT(*) FROM merged; SELECT COUNT(*) FROM shown WHERE v = 0; SELECT COUNT(*) FROM fired")"
 
 must on_each "INSERT INTO parts VALUES (1)"
-expect "refused: TRUNCATE PARTITION" fails "ALTER TABLE parts TRUNCATE PARTITION ALL" "Table 't.parts' is not in InnoDB.*was not emptied"
+expect "refused: TRUNCATE PARTITION" fails "ALTER TABLE parts TRUNCATE PARTITION ALL" "Table 't.parts' is not in InnoDB.*its rows were kept"
 for replacement in "CREATE OR REPLACE TABLE i ENGINE=CSV" "SET default_storage_engine = ARCHIVE; CREATE OR REPLACE TABLE i"; do
     expect "refused: $replacement SELECT" fails "$replacement SELECT 2 id" InnoDB
     if [ "${PATCHES:-}" = no ]; then # such a node sees the statement only after its drop
@@ -76,7 +76,7 @@ must dump t MyISAM >"$LS_WORK/myisam.sql"
 expect "the advice to convert works" on 1 "ALTER TABLE Aria ENGINE=InnoDB; INSERT INTO Aria VALUES (2, 0)"
 expect "an older dump replaces that table" eval "client 1 t <'$LS_WORK/aria.sql'"
 expect_same "  as InnoDB, on all nodes" "InnoDB/InnoDB 1 0/1 0" "$(engine Aria) $(both "SELECT * FROM Aria")"
-expect "a table that is not converted stops the dump" grep -q "^ERROR 1180 .*was not emptied" <<<"$(client 1 t <"$LS_WORK/myisam.sql" 2>&1)"
+expect "a table that is not converted stops the dump" grep -q "^ERROR 1180 .*its rows were kept" <<<"$(client 1 t <"$LS_WORK/myisam.sql" 2>&1)"
 expect_same "  before it is dropped" "1 0/1 0" "$(both "SELECT * FROM MyISAM")"
 expect "such a table can be dropped by hand" on 1 "DROP TABLE CSV"
 

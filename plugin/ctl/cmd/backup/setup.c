@@ -328,8 +328,10 @@ static enum ls_rc hand_over(const struct setup *s, const char **path, const char
         rc =
             ls_error_set(err, LS_E_IO, "the server's user can read neither %s nor %s", *path, copy);
     } else if (rc == LS_OK && strcmp(copy, *path) != 0) {
-        ls_ctl_say(LS_CTL_PLAIN, "The server's user cannot read %s, so its copy %s counts.", *path,
-                   copy);
+        ls_ctl_say(LS_CTL_PLAIN,
+                   "The server's user cannot read %s. Backups use the copy %s, so make later "
+                   "changes there.",
+                   *path, copy);
     }
     *path = copy;
     ls_cipher_wipe(text, size);

@@ -100,8 +100,15 @@ static void check_quorum(struct ls_doctor *d)
     LS_EACH_MEMBER (m, &members) {
         size -= m->replica;
     }
-    const char *fix = size < 3 ? "Run three members. One of them can be an arbitrator (garbd)."
-                               : "Give each member less than half of the total pc.weight.";
+    LS_AUTO_MEMBERS expected = ls_ctl_expected(first);
+    int64_t missing = 0;
+    LS_EACH_MEMBER (m, &expected) {
+        missing += m->missing && !m->replica;
+    }
+    const char *fix = missing > 0 && size + missing >= 3
+                          ? "Bring back the missing members, which `lockstepctl status` names."
+                      : size < 3 ? "Run three members. One of them can be an arbitrator (garbd)."
+                                 : "Give each member less than half of the total pc.weight.";
     for (size_t i = 0; i < d->cluster->count && total > 0; i++) {
         const struct ls_ctl_node *n = d->cluster->nodes[i];
         if (ls_ctl_is_synced(n) && !ls_ctl_is_replica(n) &&

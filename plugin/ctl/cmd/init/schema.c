@@ -11,7 +11,7 @@
 #include "plugin/ctl/schema/other_engines.h"
 #include "wsrep/base/options.h"
 
-#define NO_NODE "The server is no node yet"
+#define NO_NODE "The server has not joined a cluster"
 
 static bool is_set_to_no(const char *name)
 {
