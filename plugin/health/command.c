@@ -35,6 +35,7 @@ enum {
     KEY_READ_ONLY,
     KEY_DISABLED,
     KEY_TOKEN,
+    KEY_MEMBERS,
     KEY_LAG,
     KEY_LOG,
     KEY_SKIP_TLS,
@@ -70,6 +71,8 @@ static const struct argp_option options[] = {
      "File with the token for which names of tables and accounts are shown "
      "(default: " LS_HEALTH_TOKEN_FILE ")",
      0},
+    {"members-file", KEY_MEMBERS, "FILE", 0,
+     "File that keeps the members for the live page's links over a restart (default: none)", 0},
     {"max-lag", KEY_LAG, "N", 0,
      "Report the node as down with more than N write-sets in the receive queue (default: 0, no "
      "limit)",
@@ -167,6 +170,9 @@ static enum ls_rc take(struct ls_health_command *c, int key, const char *name, c
         return LS_OK;
     case KEY_DISABLED:
         keep(&c->disabled_file, value);
+        return LS_OK;
+    case KEY_MEMBERS:
+        keep(&c->members_file, value);
         return LS_OK;
     case KEY_TOKEN:
         keep(&c->token_file, value);
@@ -311,8 +317,9 @@ enum ls_rc ls_health_command_read(struct ls_health_command *c, int argc, char **
 
 void ls_health_command_free(struct ls_health_command *c)
 {
-    char *texts[] = {c->listen,        c->disabled_file, c->socket, c->host,         c->user,
-                     c->password_file, c->config,        c->log,    c->writer_after, c->token_file};
+    char *texts[] = {c->listen,       c->disabled_file, c->socket,      c->host,
+                     c->user,         c->password_file, c->config,      c->log,
+                     c->writer_after, c->token_file,    c->members_file};
 
     for (size_t i = 0; i < sizeof(texts) / sizeof(texts[0]); i++) {
         free(texts[i]);

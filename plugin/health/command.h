@@ -13,6 +13,7 @@ struct ls_health_command {
     char *user;
     char *password_file; /* NULL: no password */
     char *writer_after;  /* NULL: no writer under Galera */
+    char *members_file;  /* NULL: none */
     char *config, *log;
 };
 

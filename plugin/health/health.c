@@ -53,6 +53,7 @@ enum ls_rc ls_health_start(const struct ls_health_options *options,
         return ls_error_set(err, LS_E_NOMEM, "out of memory for the health endpoint");
     }
     h->opt = *options;
+    h->former_members = ls_strdup(options->former_members != NULL ? options->former_members : "");
     h->token_file = ls_strdup(options->token_file != NULL ? options->token_file : "");
     h->source = *source;
     h->beacon_fd = ls_listen_open_beacon(LS_DISABLED_BEACON, h->disabled_file);
@@ -89,5 +90,6 @@ void ls_health_stop(struct ls_health *h)
     free(h->listen);
     free(h->disabled_file);
     free(h->token_file);
+    free(h->former_members);
     free(h);
 }

@@ -20,10 +20,11 @@ struct ls_health_options {
     uint16_t agent_port; /* 0: no agent-check */
     int64_t timeout_us;  /* a server that has not answered by then is not well */
     struct ls_health_policy policy;
-    const char *disabled_file; /* "": none. While it is there this server is out of rotation */
-    unsigned server_user;      /* beside root, the user whose disabled file counts */
-    const char *token_file;    /* token.h */
-    unsigned connections;      /* at once; the rest waits in the listening socket */
+    const char *disabled_file;  /* "": none. While it is there this server is out of rotation */
+    unsigned server_user;       /* beside root, the user whose disabled file counts */
+    const char *token_file;     /* token.h */
+    const char *former_members; /* a JSON array, for the time until the server answers; or NULL */
+    unsigned connections;       /* at once; the rest waits in the listening socket */
 };
 
 /* Strings are copied. LS_E_EXISTS and kin name the port. */

@@ -178,14 +178,18 @@ static enum MHD_Result send_file(struct MHD_Connection *connection, const char *
                   "Not found. Use /, /writer, /replica, /health, /metrics or /ui.\r\n");
 }
 
-/* As a bearer token, or as the password of any user. A wrong one refuses nothing: it may be meant
- * for a reverse proxy, and no alert should depend on it. */
+/* In a header of its own, as a bearer token, or as the password of any user. A wrong one refuses
+ * nothing: it may be meant for a reverse proxy, and no alert should depend on it. */
 static enum ls_token_state token_of(const struct ls_health *h, struct MHD_Connection *connection)
 {
     static const char bearer[] = "Bearer ";
     const char *header = MHD_lookup_connection_value(connection, MHD_HEADER_KIND, "Authorization");
+    const char *own = MHD_lookup_connection_value(connection, MHD_HEADER_KIND, "Lockstep-Token");
     char *password = NULL;
 
+    if (own != NULL) {
+        return ls_health_token_check(h->token_file, own);
+    }
     if (header != NULL && strncasecmp(header, bearer, strlen(bearer)) == 0) {
         header += strlen(bearer);
         return ls_health_token_check(h->token_file, header + strspn(header, " "));

@@ -14,7 +14,7 @@ struct MHD_Daemon;
 
 struct ls_health {
     struct ls_health_options opt;
-    char *listen, *disabled_file, *token_file;
+    char *listen, *disabled_file, *token_file, *former_members;
     struct ls_health_source source;
     struct ls_health_sampler *sampler;
     struct ls_health_grace grace;

@@ -3,6 +3,7 @@
  * Exit status: 0 after TERM or INT, 1 when it could not start. */
 #include "plugin/health/command.h"
 #include "plugin/health/galera_writer.h"
+#include "plugin/health/members_file.h"
 #include "plugin/health/password.h"
 #include "plugin/health/sql_source.h"
 #include "wsrep/base/logger.h"
@@ -64,14 +65,17 @@ static enum ls_rc leave_user(const struct ls_health_command *c, struct ls_error 
     return ls_service_user_lock(err);
 }
 
-static enum ls_rc run(struct ls_health_command *c, struct ls_error *err)
+static enum ls_rc run(struct ls_health_command *c, struct ls_members_file *members,
+                      struct ls_error *err)
 {
     struct ls_sql_source *source = NULL;
     struct ls_health *health = NULL;
     struct ls_galera_writer *writer = NULL;
     enum ls_rc rc = ls_sql_source_create(c, &source, err);
-    struct ls_health_source asked = {.ask = ls_sql_source_ask, .ctx = source};
+    struct ls_health_source asked = ls_members_file_watch(
+        members, (struct ls_health_source){.ask = ls_sql_source_ask, .ctx = source});
 
+    c->health.former_members = members->saved;
     if (rc == LS_OK && c->writer_after != NULL) {
         rc = ls_galera_writer_start(c->writer_after, &asked, &writer, err);
     }
@@ -96,6 +100,7 @@ static enum ls_rc run(struct ls_health_command *c, struct ls_error *err)
 int main(int argc, char **argv)
 {
     struct ls_health_command c;
+    struct ls_members_file members = {.fd = -1};
     struct ls_error err = {};
     enum ls_rc rc;
 
@@ -106,13 +111,14 @@ int main(int argc, char **argv)
         rc = ls_service_log_file(c.log, &err);
     }
     if (rc == LS_OK) {
+        ls_members_file_open(&members, c.members_file);
         rc = leave_user(&c, &err);
     }
     if (rc == LS_OK) {
         rc = ls_service_signals_start(on_signal, NULL, &err);
     }
     if (rc == LS_OK) {
-        rc = run(&c, &err);
+        rc = run(&c, &members, &err);
     }
     if (rc != LS_OK) {
         ls_error_log("%s", err.text);
@@ -120,6 +126,7 @@ int main(int argc, char **argv)
             fprintf(stderr, "lockstep-health: %s\n", err.text);
         }
     }
+    ls_members_file_close(&members);
     ls_health_command_free(&c);
     return rc == LS_OK ? 0 : 1;
 }

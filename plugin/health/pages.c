@@ -197,6 +197,8 @@ static void set_last_members(json_t *o, const struct ls_health *h)
 
     if (last != NULL) {
         set_rows(o, "last_member_rows", last, "lockstep_member_row");
+    } else if (h->former_members != NULL) {
+        json_object_set_new(o, "last_member_rows", json_loads(h->former_members, 0, NULL));
     }
     ls_health_sample_unref(last);
 }

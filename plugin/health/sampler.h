@@ -25,6 +25,8 @@
 #define LS_HEALTH_PROXIES_SIZE 400
 #define LS_HEALTH_PROXY_COMMENT "/* lockstep: proxy check */ "
 #define LS_HEALTH_PROXIES_COMMENT "/* from "
+/* With a number, it tells the status plugin the port of a daemon on its machine. */
+#define LS_HEALTH_PORT_COMMENT "/* lockstep: health port "
 
 struct ls_health_sampler;
 

@@ -171,6 +171,11 @@ static unsigned log_in_once(struct ls_sql_source *s, const char *password, char 
     return error != 0 ? error : CR_UNKNOWN_ERROR;
 }
 
+static bool is_local(const struct ls_sql_source *s)
+{
+    return s->command->host == NULL || ls_address_is_loopback(s->server.host);
+}
+
 /* Connector/C 3.4 by default refuses a server without TLS or with an expired certificate, even over
  * the socket. That protects nothing on this machine, and would take every node out of rotation at
  * once. So after such a refusal, a local connection checks no certificate, and uses TLS only if the
@@ -181,10 +186,9 @@ static unsigned log_in_once(struct ls_sql_source *s, const char *password, char 
  * mysql_get_option() does not report it reliably. Hence the attempt. */
 static unsigned log_in(struct ls_sql_source *s, const char *password, char *why, size_t why_size)
 {
-    bool local = s->command->host == NULL || ls_address_is_loopback(s->server.host);
     unsigned error = log_in_once(s, password, why, why_size);
 
-    while (error == CR_SSL_CONNECTION_ERROR && local && s->tls != TLS_BROKEN) {
+    while (error == CR_SSL_CONNECTION_ERROR && is_local(s) && s->tls != TLS_BROKEN) {
         s->tls = s->tls == TLS_DEFAULT ? TLS_UNVERIFIED : TLS_BROKEN;
         error = log_in_once(s, password, why, why_size);
     }
@@ -287,17 +291,22 @@ static bool ask_once(struct ls_sql_source *s, struct ls_health_sample *out, char
                      size_t why_size)
 {
     const char *proxies = ls_health_sample_find(out, LS_HEALTH_PROXIES);
-    char text[sizeof(question) + LS_HEALTH_PROXIES_SIZE + 64];
+    char text[sizeof(question) + LS_HEALTH_PROXIES_SIZE + 128], port[64] = "";
     int more;
 
+    if (is_local(s)) {
+        snprintf(port, sizeof(port), LS_HEALTH_PORT_COMMENT "%u */ ", s->command->health.port);
+    }
     if (proxies != NULL) {
-        snprintf(text, sizeof(text), LS_HEALTH_PROXY_COMMENT LS_HEALTH_PROXIES_COMMENT "%s*/ %s",
-                 proxies, question);
+        snprintf(text, sizeof(text), LS_HEALTH_PROXY_COMMENT LS_HEALTH_PROXIES_COMMENT "%s*/ %s%s",
+                 proxies, port, question);
+    } else {
+        snprintf(text, sizeof(text), "%s%s", port, question);
     }
     if (s->mysql == NULL && !connect_server(s, why, why_size)) {
         return false;
     }
-    if (mysql_query(s->mysql, proxies != NULL ? text : question) == 0) {
+    if (mysql_query(s->mysql, text) == 0) {
         do {
             if (!take_result(s, out)) {
                 break;

@@ -79,6 +79,24 @@ bool reader_asks_for_proxy(void *connection, char *addresses, size_t size)
     return true;
 }
 
+unsigned reader_health_port(void *connection)
+{
+    const struct text all = statement_of(connection);
+    const char *at = all.length > 0 ? memmem(all.at, all.length, LS_HEALTH_PORT_COMMENT,
+                                             strlen(LS_HEALTH_PORT_COMMENT))
+                                    : NULL;
+    unsigned port = 0;
+
+    if (at == NULL) {
+        return 0;
+    }
+    for (at += strlen(LS_HEALTH_PORT_COMMENT);
+         at < all.at + all.length && *at >= '0' && *at <= '9' && port <= UINT16_MAX; at++) {
+        port = 10 * port + (unsigned)(*at - '0');
+    }
+    return port <= UINT16_MAX ? port : 0;
+}
+
 /* Asks for no privilege, and learns which ones the account has. A check of PROCESS itself would
  * count each reader without it in Access_denied_errors. */
 static bool has_privilege(void *connection, uint64_t privilege)

@@ -12,6 +12,8 @@ bool reader_shows_status(void *connection);
 /* Whether its statement begins with LS_HEALTH_PROXY_COMMENT. If so, `addresses` gets those of the
  * next comment, or "". */
 bool reader_asks_for_proxy(void *connection, char *addresses, size_t size);
+/* The port in its statement's LS_HEALTH_PORT_COMMENT; 0: none. */
+unsigned reader_health_port(void *connection);
 bool reader_begins_with(void *connection, const char *comment);
 /* Whether it has the SUPER privilege. */
 bool reader_may_see_log(void *connection);

@@ -72,6 +72,18 @@ static void add_long_lists(struct list *l)
     }
 }
 
+static struct endpoint_options endpoint;
+
+/* Links send the token to this port, so only an account that sees the names anyway may name it. */
+static void note_daemon(MYSQL_THD reader)
+{
+    const unsigned port = endpoint.port == 0 ? reader_health_port(reader) : 0;
+
+    if (port != 0 && reader_may_see_names(reader)) {
+        (void)status_announce_health_port(port);
+    }
+}
+
 /* The server may load the provider later than the plugin, or change it: looked for each time. */
 static int show_all(MYSQL_THD thd, struct st_mysql_show_var *var, void *buf,
                     struct system_status_var *totals, enum enum_var_type scope)
@@ -87,6 +99,9 @@ static int show_all(MYSQL_THD thd, struct st_mysql_show_var *var, void *buf,
     (void)totals;
     if (reader != NULL && reader_asks_for_proxy(reader, proxies, sizeof(proxies))) {
         status_note_proxy_check(proxies);
+    }
+    if (reader != NULL) {
+        note_daemon(reader);
     }
     if (rows != NULL) {
         struct list list = {owner, rows, rows + ROWS_MAX, reader_may_see_names(owner)};
@@ -110,8 +125,6 @@ static struct st_mysql_show_var vars[] = {
 };
 
 /* ---- the health endpoint ---- */
-
-static struct endpoint_options endpoint;
 
 static char *health_listen, *health_disabled_file, *health_token_file;
 static MYSQL_SYSVAR_UINT(health_port, endpoint.port, PLUGIN_VAR_RQCMDARG | PLUGIN_VAR_READONLY,

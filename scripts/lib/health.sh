@@ -33,6 +33,7 @@ health_start() {
     [ -e "$LS_WORK/health" ] || cp "$HEALTH" "$LS_WORK/health"
     health_make_token
     ! "$LS_WORK/health" --help | grep -q token-file || set -- --token-file "$LS_WORK/health.token" "$@"
+    ! "$LS_WORK/health" --help | grep -q members-file || set -- --members-file "$(node_dir "$i")/members.json" "$@"
     (LS_IN_SPACE=${LS_SPACE[$i]:-} as_server setsid "$LS_WORK/health" --port "$(node_health_port "$i")" \
         --agent-port "$(node_agent_port "$i")" --socket "$(node_dir "$i")/sock" --user app \
         ${IDENTIFIED:+--password-file "$LS_WORK/profile/password"} \

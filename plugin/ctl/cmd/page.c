@@ -1,6 +1,7 @@
 /* lockstepctl page. */
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/cluster/cluster.h"
+#include "plugin/ctl/cluster/members.h"
 #include "plugin/ctl/host/machine.h"
 #include "plugin/ctl/host/page_token.h"
 #include "plugin/ctl/host/server.h"
@@ -40,9 +41,13 @@ static enum ls_rc take_input(const char *path, struct ls_error *err)
 /* A server that takes no SQL has its page too. */
 static struct ls_address endpoint_of(const struct ls_ctl_node *n)
 {
-    const int64_t port = ls_ctl_json_number(n->variables, "lockstep_health_port", 0);
+    int64_t port = ls_ctl_json_number(n->variables, "lockstep_health_port", 0);
+    LS_AUTO_MEMBERS members = ls_ctl_members_of(n);
     struct ls_address at;
 
+    LS_EACH_MEMBER (m, &members) { /* which has the port of a daemon */
+        port = m->self && port == 0 ? ls_ctl_json_number(m->row, "health_port", 0) : port;
+    }
     if (ls_address_parse_setting(ls_ctl_variable(n, "wsrep_node_address"), 0, &at, NULL) != LS_OK ||
         !ls_setup_is_host(at.host)) {
         ls_text_copy(at.host, sizeof(at.host), "localhost");

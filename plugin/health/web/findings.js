@@ -30,8 +30,21 @@ function noAnswer(view) {
         return { level: "bad", title: `The server on ${name} does not answer`,
             details: [...view.report.reasons.map(sentence), advice] };
     }
+    if (view.proxyStatus === 401 || view.proxyStatus === 403 || view.proxyStatus === 407) {
+        return { level: "bad", title: "A proxy refuses this page's requests",
+            details: [`It answers with HTTP status ${view.proxyStatus}. Reload the page, and log in to the proxy.`] };
+    }
     return { level: "bad", title: `No answer from ${name}`,
         details: ["The node is down, or this browser cannot reach it.", advice] };
+}
+
+/**
+ * Whose writes wait for the DDL that this node executes. Its problem names a node if the cluster goes on.
+ * @param {Report} report
+ */
+export function waitingWrites({ long_ddl: ddl, problems, node }) {
+    const isOwn = problems.some((problem) => problem.code === "long-ddl" && problem.node === node);
+    return ddl?.built_ahead || isOwn ? "writes on this node" : "all writes";
 }
 
 /**
@@ -47,7 +60,11 @@ export function findings(view) {
     if (report.summary) {
         return [finding("good", report.summary)];
     }
-    const found = report.problems.map((problem) => finding(problem.level === "error" ? "bad" : problem.level, problem));
+    // Two problems of one node can have one cause.
+    const found = report.problems.map(({ level, node, title, detail }, i, all) => {
+        const isSaid = all.slice(0, i).some((other) => other.node === node && other.detail === detail);
+        return finding(level === "error" ? "bad" : level, { title, detail: isSaid ? "" : detail });
+    });
     const healthy = found.every(({ level }) => level === "note");
     return healthy ? [finding("good", { title: "The cluster is healthy" }), ...found] : found;
 }

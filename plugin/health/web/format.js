@@ -87,3 +87,31 @@ export function sentence(text) {
     const capitalised = text.replace(/^[a-z]+[ :]/, (word) => word[0].toUpperCase() + word.slice(1));
     return capitalised.endsWith(".") ? capitalised : `${capitalised}.`;
 }
+
+/**
+ * Shortens a name for the picture, so that it still differs from the other names. A domain goes first.
+ * @param {string} name
+ * @param {string[]} all names
+ * @param {number} length
+ */
+export function shorten(name, all, length) {
+    if (Array.from(name).length <= length) {
+        return name;
+    }
+    /** @param {(text: string) => string} cut */
+    const isDistinct = (cut) => all.every((other) => other === name || cut(other) !== cut(name));
+    /** @param {string} text */
+    const host = (text) => text.split(".")[0];
+    const letters = Array.from(isDistinct(host) ? host(name) : name);
+    if (letters.length <= length) {
+        return letters.join("");
+    }
+    const differences = all.map((other) => {
+        const others = Array.from(other);
+        return letters.findIndex((letter, i) => letter !== others[i]);
+    });
+    // What stays ends just after the place where the most similar name differs.
+    const end = Math.min(letters.length, Math.max(...differences, length - 4) + 3);
+    const head = end < length ? letters.slice(0, end) : ["…", ...letters.slice(end - length + 2, end)];
+    return head.join("") + (end < letters.length ? "…" : "");
+}

@@ -57,10 +57,15 @@ function latency(before, after) {
 }
 
 /**
+ * A report without the token has all conflicts under one name, so it cannot be compared with one that has names.
  * @param {Report} before
  * @param {Report} after
+ * @returns {Map<string, number>}
  */
 function newConflicts(before, after) {
+    if (before.token !== after.token) {
+        return new Map();
+    }
     const earlier = new Map(Object.entries(before.conflicts ?? {}));
     return new Map(Object.entries(after.conflicts ?? {})
         .map(([table, n]) => /** @type {[string, number]} */ ([table, n - (earlier.get(table) ?? 0)]))
@@ -124,6 +129,8 @@ export class History {
     /** @type {Listing | null} */
     listing = null;
     lacksPast = false;
+    /** @type {number | null} */
+    proxyStatus = null;
     /** @type {Point[]} */
     points = [];
 
@@ -188,8 +195,8 @@ export class History {
      */
     view(now) {
         const report = Math.abs(now - this.reportTime) <= CURRENT_FOR ? this.report : null;
-        const { known, knownTime, listing, lacksPast, points } = this;
-        return { contact: contactOf(report), report, known, knownTime, listing, lacksPast, now, points };
+        const { known, knownTime, listing, lacksPast, proxyStatus, points } = this;
+        return { contact: contactOf(report), report, known, knownTime, listing, lacksPast, proxyStatus, now, points };
     }
 }
 

@@ -25,9 +25,11 @@ function hostOf(address) {
  * @returns {(Link | null)[]} for each member; null: it has no page, or none that is known
  */
 export function links(members, pageHost, ownPort) {
+    const ownHost = hostOf(members.find(({ self }) => self)?.sql_address);
     return members.map((member, place) => {
         const host = hostOf(member.sql_address);
-        const port = Number(member.health_port || ownPort); // lockstep-health announces none
+        // A daemon without PROCESS announces no port. On this machine, ours would lead back to this page.
+        const port = Number(member.health_port || (host === ownHost ? 0 : ownPort));
         if (member.self || host === null || !(port > 0)) {
             return null;
         }

@@ -27,18 +27,23 @@ function draw() {
 }
 
 /**
+ * A browser refuses to fetch an address with a password, which the page's own may have for a reverse proxy.
  * @param {string} route
  * @param {number} timeoutMs
- * @returns {Promise<any>} its JSON; null: no valid answer
+ */
+function get(route, timeoutMs) {
+    return fetch(new URL(route, location.origin + location.pathname),
+        { cache: "no-store", headers: credentials(), signal: AbortSignal.timeout(timeoutMs) });
+}
+
+/**
+ * @param {string} route
+ * @param {number} timeoutMs
+ * @returns {Promise<{ body: any, status: number | null }>} null for what has not come, or is no JSON
  */
 async function fetchJson(route, timeoutMs) {
-    const signal = AbortSignal.timeout(timeoutMs);
-    try {
-        const answer = await fetch(route, { cache: "no-store", headers: credentials(), signal });
-        return await answer.json();
-    } catch {
-        return null;
-    }
+    const answer = await get(route, timeoutMs).catch(() => null);
+    return { body: await answer?.json().catch(() => null) ?? null, status: answer?.status ?? null };
 }
 
 /**
@@ -46,13 +51,30 @@ async function fetchJson(route, timeoutMs) {
  * @returns {Promise<Report | null>} null: no valid answer
  */
 async function request() {
-    const body = await fetchJson("health", TIMEOUT_MS);
-    return typeof body?.answers === "boolean" && Array.isArray(body.problems) ? body : null;
+    const { body, status } = await fetchJson("health", TIMEOUT_MS);
+    const isReport = typeof body?.answers === "boolean" && Array.isArray(body.problems);
+    reports.proxyStatus = isReport || status === 200 ? null : status;
+    return isReport ? body : null;
+}
+
+/**
+ * A link cannot send the token, so this fetches its text and shows that.
+ * @param {Event} click
+ */
+async function openWithToken(click) {
+    const route = /** @type {Element} */ (click.target).getAttribute("href");
+    if (route === null || Object.keys(credentials()).length === 0) {
+        return;
+    }
+    click.preventDefault();
+    const text = await get(route, PAST_TIMEOUT_MS).then((answer) => answer.text()).catch(() => null);
+    const type = "text/plain;charset=utf-8";
+    location.assign(text === null ? route : URL.createObjectURL(new Blob([text], { type })));
 }
 
 async function loadPast() {
     const late = setTimeout(() => { reports.lacksPast = true; }, TIMEOUT_MS);
-    const records = await fetchJson("history", PAST_TIMEOUT_MS);
+    const { body: records } = await fetchJson("history", PAST_TIMEOUT_MS);
     clearTimeout(late);
     if (Array.isArray(records)) {
         reports.addRecords(records, Date.now() / 1000);
@@ -76,6 +98,7 @@ async function poll() {
 poll().then(() => {
     loadPast();
     byId("span").addEventListener("change", draw);
+    byId("routes").addEventListener("click", openWithToken);
     document.addEventListener("visibilitychange", draw);
     setInterval(() => Math.abs(Date.now() - drawnAt) > INTERVAL_MS * 1.2 && draw(), INTERVAL_MS / 4);
 });

@@ -1,7 +1,7 @@
 // Draws the members as a picture and as a table. A value that is not current is left out, or marked as last known.
 import { SYMBOLS, byId, html, svg, update } from "./dom.js";
 import { nodeName } from "./findings.js";
-import { UNKNOWN, bytes, count, duration, milliseconds, moment } from "./format.js";
+import { UNKNOWN, bytes, count, duration, milliseconds, moment, shorten } from "./format.js";
 import { links } from "./links.js";
 import { fragment } from "./token.js";
 
@@ -116,18 +116,6 @@ function roleOf({ role = "", writer }, view) {
 }
 
 /**
- * Keeps both ends, because host names often differ only in the last characters.
- * @param {string} name
- */
-function shorten(name) {
-    const letters = Array.from(name);
-    if (letters.length <= NAME_LENGTH) {
-        return name;
-    }
-    return `${letters.slice(0, NAME_LENGTH - 8).join("")}…${letters.slice(-7).join("")}`;
-}
-
-/**
  * Places on an ellipse, the first at the top.
  * @param {number} n
  */
@@ -144,13 +132,13 @@ function places(n) {
  * @param {Shown} shown
  * @param {number[]} place
  * @param {number} radius
- * @param {boolean} labelAbove
+ * @param {string[]} names of all members
  */
-function drawNode({ member, level, state, current }, [x, y], radius, labelAbove) {
+function drawNode({ member, level, state, current }, [x, y], radius, names) {
     const role = (current && member.role) || "";
-    const briefState = state.replace(/( for | or |\/).*/, "").replace(/.*, /, "").toLowerCase();
+    const briefState = state.replace(/( for |\/).*/, "").replace(/.*(,| or) /, "").toLowerCase();
     const caption = [state === "Synced" ? role : briefState, member.self ? "this node" : ""];
-    const labelY = labelAbove ? -radius - 25 : radius + 21;
+    const labelY = y < 95 ? -radius - 25 : radius + 21;
     return svg("g", { class: `node ${level} ${role}`, transform: `translate(${x.toFixed(1)} ${y.toFixed(1)})` },
         svg("title", {}, `${member.name}: ${state}`),
         role === "writer" ? svg("circle", { class: "ring", r: radius + 5 }) : null,
@@ -159,7 +147,7 @@ function drawNode({ member, level, state, current }, [x, y], radius, labelAbove)
                 rx: 4, transform: "rotate(45)" }) :
             svg("circle", { class: "body", r: radius }),
         svg("text", { class: "symbol" }, SYMBOLS[level]),
-        svg("text", { class: "name", y: labelY }, shorten(member.name)),
+        svg("text", { class: "name", y: labelY }, shorten(member.name, names, NAME_LENGTH)),
         radius < 16 ? null : svg("text", { class: "caption", y: labelY + 14 }, caption.filter(Boolean).join(" · ")));
 }
 
@@ -174,10 +162,11 @@ function picture(all, view) {
     const [x, y] = [0, 1].map((axis) => (at.reduce((sum, place) => sum + place[axis], 0) / at.length).toFixed(1));
     const lines = all.map(({ link }, i) => (link === "none" ? null :
         svg("line", { class: `link ${link}`, x1: x, y1: y, x2: at[i][0], y2: at[i][1] })));
+    const names = all.map(({ member }) => member.name);
     const hub = lines.some(Boolean) ? svg("circle", { class: "hub", cx: x, cy: y, r: 5 }) : null;
     const label = `The cluster as ${nodeName(view)} sees it. The table has the same facts.`;
     return svg("svg", { viewBox: `0 0 ${WIDTH} ${HEIGHT}`, role: "img", "aria-label": label },
-        ...lines, hub, ...all.map((shown, i) => drawNode(shown, at[i], radius, at[i][1] < 95)));
+        ...lines, hub, ...all.map((shown, i) => drawNode(shown, at[i], radius, names)));
 }
 
 /** @param {Shown} shown */

@@ -1,6 +1,6 @@
 // Draws the header, the summary, work in progress, jobs, conflicts and events.
 import { SYMBOLS, byId, html, printable, update } from "./dom.js";
-import { findings, nodeName } from "./findings.js";
+import { findings, nodeName, waitingWrites } from "./findings.js";
 import { bytes, clock, count, duration, moment, percent } from "./format.js";
 import { recent } from "./history.js";
 
@@ -69,9 +69,11 @@ function ddlTask(ddl, effect) {
     return task(name, parts.filter(Boolean).join(" · "), null);
 }
 
-/** @param {LongDdl} ddl */
-function blockingTask(ddl) {
-    const writes = ddl.built_ahead ? "writes on this node" : "all writes";
+/**
+ * @param {LongDdl} ddl
+ * @param {string} writes that wait
+ */
+function blockingTask(ddl, writes) {
     return ddlTask(ddl, `${writes} wait${ddl.reason ? `, because ${ddl.reason}` : ""}`);
 }
 
@@ -120,11 +122,12 @@ function transferTask(transfer, joiner) {
 
 /** @param {View} view */
 export function showWork(view) {
+    const report = answered(view);
     /** @type {Partial<Report>} */
-    const { transfer, long_ddl: ddl, ddl_builds: builds, member_rows: members = [] } = answered(view) ?? {};
+    const { transfer, long_ddl: ddl, ddl_builds: builds, member_rows: members = [] } = report ?? {};
     const others = members.flatMap((m) => (
         m.transfer?.role === "joiner" && transfer?.peer !== m.name ? [transferTask(m.transfer, m.name)] : []));
-    const tasks = [ddl ? blockingTask(ddl) : null, ...(builds ?? []).map(buildTask),
+    const tasks = [ddl && report ? blockingTask(ddl, waitingWrites(report)) : null, ...(builds ?? []).map(buildTask),
         transfer ? transferTask(transfer) : null, ...others];
     byId("running").hidden = !tasks.some(Boolean);
     update(byId("work"), ...tasks);
@@ -153,12 +156,14 @@ function conflictTable(conflicts, points) {
     const rows = Object.entries(conflicts)
         .map(([table, total]) => ({ table, total, last: recently(table) }))
         .sort((a, b) => b.total - a.total || a.table.localeCompare(b.table));
+    // A table's name has a dot. The node sums up under "other" what it does not name.
+    const rest = rows.length === 1 ? "(names are hidden)" : "(other tables)";
     return html("table", {},
         html("thead", {}, html("tr", {}, html("th", { scope: "col", colspan: 2 }, "Table"),
             html("th", { scope: "col", class: "number" }, seconds < 55 ? `Last ${seconds} s` : "Last minute"),
             html("th", { scope: "col", class: "number" }, "Since start"))),
         html("tbody", {}, ...rows.map(({ table, total, last }) => html("tr", {},
-            html("th", { scope: "row" }, html("bdi", {}, table)),
+            html("th", { scope: "row" }, html("bdi", {}, table === "other" ? rest : table)),
             html("td", { class: "share" },
                 html("progress", { max: rows[0].total, value: total, "aria-hidden": "true" })),
             html("td", { class: "number" }, count(last)),

@@ -191,6 +191,8 @@ interface View {
     listing: Listing | null;
     /** The node's records of the time before have yet to come, although they were asked for. */
     lacksPast: boolean;
+    /** The HTTP status of the last answer if that was no report, as from a reverse proxy. */
+    proxyStatus: number | null;
     now: number;
     points: Point[];
 }

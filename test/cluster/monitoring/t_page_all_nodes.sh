@@ -107,6 +107,9 @@ must session lock "LOCK TABLES t.secret READ"
 sql 1 "ALTER TABLE t.secret COMMENT 'waits'" &
 statement=$!
 expect "an ALTER that waits" shows '#summary' 'node3 waits for a lock in ALTER TABLE t\.secret'
+must open_page 3
+expect "on its node, only that node's writes wait" shows '#work' 'writes on this node wait'
+must open_page 1
 expect "whose table needs the token" eval "! anonymous 1 /health | grep secret"
 session_close lock
 must wait $statement
@@ -133,7 +136,7 @@ expect "an alert fires, with the advice" soon alerts_say 'critical Cluster [^:]*
 must session admin "SET GLOBAL max_connections = 100"
 
 say "  the history is late"
-late='const real = fetch; fetch = (route, options) => route === "history" && !window.isThere ?
+late='const real = fetch; fetch = (route, options) => String(route).endsWith("/history") && !window.isThere ?
     new Promise((_, fail) => setTimeout(fail, 4000)) : real(route, options)'
 script=$(devtools Page.addScriptToEvaluateOnNewDocument "$(jq --null-input --arg source "$late" '{$source}')")
 must open_page 3

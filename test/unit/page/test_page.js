@@ -1,7 +1,8 @@
 // What the live page concludes from a series of reports: rates, their age and the summary. Run by Node.js.
 import assert from "node:assert/strict";
 import test from "node:test";
-import { findings } from "../../../plugin/health/web/findings.js";
+import { findings, waitingWrites } from "../../../plugin/health/web/findings.js";
+import { shorten } from "../../../plugin/health/web/format.js";
 import { History } from "../../../plugin/health/web/history.js";
 import { links } from "../../../plugin/health/web/links.js";
 
@@ -109,4 +110,41 @@ test("links lead to the nodes, or through tunnels if the page has come through o
     assert.deepEqual(urls(all, "localhost", 9200),
         ["http://localhost:9212/ui", "http://127.0.0.1:9300/ui", "http://localhost:9214/ui"]);
     assert.equal(links(all, "127.0.0.1", 9200)[1].tunnel, "ssh -fN -L 9212:localhost:9300 fd00::2");
+});
+
+test("a node of this machine whose port is unknown gets no link to this page", () => {
+    const all = [member("a", { self: true, sql_address: "127.0.0.1:1" }), member("b", { sql_address: "127.0.0.1:2" })];
+    assert.deepEqual(links(all, "127.0.0.1", 9200), [null, null]);
+});
+
+test("conflicts are not new because the token has revealed their tables", () => {
+    const named = (n) => report({ token: "right", conflicts: { "t.a": n } });
+    const { points } = viewAfter([report({ token: "none", conflicts: { other: 7 } }), named(7), named(8)]);
+    assert.deepEqual(points.map(({ conflicts }) => [...conflicts]), [[], [], [["t.a", 1]]]);
+});
+
+test("DDL that waits on this node holds only its writes, and its cause is said once", () => {
+    const detail = "connection 5 holds a lock";
+    const own = report({ long_ddl: { seconds: 5 }, problems: [
+        { code: "long-ddl", level: "error", node: "a", title: "a waits for a lock", detail },
+        { code: "stalled", level: "error", node: "a", title: "a is stalled", detail }] });
+    assert.equal(waitingWrites(own), "writes on this node");
+    assert.deepEqual(findings(viewAfter([own])).map(({ details }) => details.length), [1, 0]);
+    assert.equal(waitingWrites({ ...own, problems: [{ code: "long-ddl", title: "DDL blocks writes" }] }), "all writes");
+});
+
+test("a proxy's refusal is no crash", () => {
+    assert.match(findings({ ...viewAfter([null]), proxyStatus: 401 })[0].title, /^A proxy refuses/);
+    assert.match(findings({ ...viewAfter([null]), proxyStatus: 502 })[0].title, /^No answer/);
+});
+
+test("short names still differ", () => {
+    const short = (...all) => all.map((name) => shorten(name, all, 16));
+    assert.deepEqual(short("prod-eu-central-1-mariadb-02.example.com", "prod-eu-central-1-mariadb-03.example.com"),
+        ["…l-1-mariadb-02", "…l-1-mariadb-03"]);
+    assert.deepEqual(short("db1.internal.example.com", "db2"), ["db1", "db2"]);
+    assert.deepEqual(short("db.frankfurt.example.com", "db.paris.example.com"),
+        ["db.frankfurt.ex…", "db.paris.exampl…"]);
+    assert.deepEqual(short("a-long-cluster-name-1-in-the-cloud", "a-long-cluster-name-2-in-the-cloud"),
+        ["…uster-name-1-i…", "…uster-name-2-i…"]);
 });
