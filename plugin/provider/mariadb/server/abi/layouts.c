@@ -60,8 +60,25 @@ static bool is_plain_handler(const struct handler *h)
            memcmp((const void *)h->spare, (const void *)untouched, sizeof(untouched)) == 0;
 }
 
+static void wait_in_vain(void)
+{
+    (void)ls_table_locks_take(SAMPLE, SAMPLE, LS_TABLE_LOCK_WRITE, WAIT_US);
+    ls_table_locks_release(SAMPLE, SAMPLE, LS_TABLE_LOCK_WRITE);
+}
+
+/* MariaDB 12.3 clears the status after each wait, and not before it. So it clears one that we have
+ * put in the right place. */
+static bool is_cleared_by_wait(volatile int *status)
+{
+    *status = LS_MDL_WAIT_TIMEOUT;
+    wait_in_vain();
+    const bool is_cleared = *status == 0;
+    *status = 0;
+    return is_cleared;
+}
+
 /* Zeroes are an MDL_wait without a status, so the server shows on them where it keeps that. */
-static bool begins_with_timed_out_wait(const int *context)
+static bool begins_with_timed_out_wait(int *context)
 {
     alignas(max_align_t) int wait[LS_MDL_WAIT_INTS_MAX] = {};
     size_t i = 0;
@@ -70,7 +87,8 @@ static bool begins_with_timed_out_wait(const int *context)
     while (i < LS_MDL_WAIT_INTS_MAX && wait[i] != LS_MDL_WAIT_TIMEOUT) {
         i++;
     }
-    return i < LS_MDL_WAIT_INTS_MAX && context[i] == LS_MDL_WAIT_TIMEOUT;
+    return i < LS_MDL_WAIT_INTS_MAX && (context[i] == LS_MDL_WAIT_TIMEOUT ||
+                                        (context[i] == 0 && is_cleared_by_wait(&context[i])));
 }
 
 static void time_out(void *connection)
@@ -82,8 +100,7 @@ static void time_out(void *connection)
     if (has_handlers) {
         s->push_handler(connection, &h);
     }
-    (void)ls_table_locks_take(SAMPLE, SAMPLE, LS_TABLE_LOCK_WRITE, WAIT_US);
-    ls_table_locks_release(SAMPLE, SAMPLE, LS_TABLE_LOCK_WRITE);
+    wait_in_vain();
     if (has_handlers && !is_as_expected(s->pop_handler(connection) == &h && is_plain_handler(&h),
                                         "Internal_error_handler")) {
         s->push_handler = NULL;
