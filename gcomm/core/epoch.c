@@ -171,7 +171,10 @@ bool core_epoch_ignores_copy(struct ls_core *c, struct peer *p, const struct ls_
     bool leads = m->type == LS_MSG_APPEND && m->term >= c->term;
     bool deposes = leads || (m->type == LS_MSG_NACK && m->term > c->term);
     bool displaces = deposes && !ls_uuid_equal(&p->id, &c->leader_id) && has_live_leader(c);
-    if (!(displaces || m->type == LS_MSG_REFUSE) || !is_twin(c, p)) {
+    /* A log that the leader cannot continue never learns of that leader's admission. */
+    bool refuses = m->type == LS_MSG_REFUSE && !(m->u.refuse.reason == LS_REFUSE_HISTORY &&
+                                                 ls_uuid_equal(&p->id, &c->leader_id));
+    if (!(displaces || refuses) || !is_twin(c, p)) {
         return false;
     }
     p->twin = p->twin || leads;
