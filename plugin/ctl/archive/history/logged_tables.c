@@ -64,12 +64,22 @@ static enum ls_rc read_position(struct ls_ctl_node *n, int64_t *seqno, struct ls
                                  : ls_error_set(err, LS_E_IO, "%s: %.300s", n->name, n->error);
 }
 
+/* Waits only once for each certification result, and not again for each row that is printed. */
+static enum ls_rc read_next(struct ls_schema *s, struct ls_error *err)
+{
+    const enum ls_rc rc =
+        s->stuck ? ls_history_next(&s->history, err) : ls_history_next_patiently(&s->history, err);
+
+    s->stuck = rc == LS_E_BUSY;
+    return rc;
+}
+
 enum ls_rc ls_schema_catch_up(struct ls_schema *s, struct ls_error *err)
 {
     struct ls_history *h = &s->history;
     enum ls_rc rc = read_position(s->node, &h->upto, err);
 
-    while (rc == LS_OK && (rc = ls_history_next_patiently(h, err)) == LS_OK) {
+    while (rc == LS_OK && (rc = read_next(s, err)) == LS_OK) {
         rc = h->transaction.has_statement ? ls_changes_each(h, collect, s, err) : LS_OK;
     }
     if (rc != LS_E_NOTFOUND) {

@@ -15,6 +15,7 @@ struct ls_later_statement {
 struct ls_schema {
     struct ls_ctl_node *node;
     struct ls_history history; /* reads ahead to the server's position */
+    bool stuck;                /* at an uncertified entry, as in an arbitrator's log */
     struct ls_later_statement *statements;
     size_t count;
     json_t *tables;
