@@ -1,5 +1,5 @@
 # A plugin of the server. Its binary includes the server's headers, which are under GPL-2: README.md.
-add_library(lockstep_status SHARED status.c provider.c reader.c endpoint.c guard.c)
+add_library(lockstep_status SHARED status.c provider.c reader.c endpoint.c guard.c crashed.c)
 set_target_properties(lockstep_status PROPERTIES PREFIX "" LIBRARY_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR})
 target_compile_definitions(lockstep_status PRIVATE MYSQL_DYNAMIC_PLUGIN)
 target_compile_options(lockstep_status PRIVATE -fvisibility=default) # the declaration's symbols

@@ -1,5 +1,6 @@
 /* SHOW STATUS LIKE 'lockstep%': what the provider in this server knows beyond Galera's variables.
  */
+#include "plugin/status/crashed.h"
 #include "plugin/status/endpoint.h"
 #include "plugin/status/guard.h"
 #include "plugin/status/provider.h"
@@ -179,6 +180,14 @@ static int start(void *unused)
     char why[600] = "";
 
     (void)unused;
+    if (crashed_lacks_commits()) {
+        my_printf_error(ER_UNKNOWN_ERROR,
+                        "lockstep_status: this Lockstep node has crashed, and now runs without "
+                        "replication. Its database may lack acknowledged commits that only the "
+                        "write-set log has. Before any client writes, stop the server, turn "
+                        "wsrep_on and wsrep_provider on again, and run 'lockstepctl standalone'",
+                        ME_ERROR_LOG_ONLY);
+    }
     endpoint.listen = health_listen;
     endpoint.disabled_file = health_disabled_file;
     endpoint.token_file = health_token_file;

@@ -14,6 +14,9 @@
 #define SYMBOL_IS_READY "_Z15wsrep_ready_getv"
 #define SYMBOL_REJECT_QUERIES "wsrep_reject_queries"
 #define SYMBOL_READ_ONLY "read_only"
+#define SYMBOL_REPLICATES "WSREP_ON_"
+#define SYMBOL_BOOTSTRAP "opt_bootstrap"
+#define SYMBOL_DATA_HOME_DIR "wsrep_data_home_dir"
 /* These have the names of their SQL variables. */
 #define SYMBOLS_OF_FLAGS "wsrep_sst_donor_rejects_queries", "wsrep_connected"
 #define SYMBOLS_OF_COUNTS "wsrep_cluster_conf_id", "wsrep_local_bf_aborts"
