@@ -51,6 +51,7 @@ void ls_core_params_default(struct ls_core_params *p)
         .suspect_us = LS_CORE_SUSPECT_US,
         .inactive_us = 15000000,
         .writer_stall_us = LS_WRITER_STALL_US,
+        .tiebreaker_wait_us = 30000000,
         .big_bytes = LS_CORE_BIG_BYTES,
         .window_bytes = 8 * 1024 * 1024,
         .window_entries = 8192,
@@ -155,7 +156,8 @@ static void on_message(struct ls_core *c, const struct ls_event *ev)
     if (m->term > c->term + TERM_LEAP_MAX) {
         return; /* adopted, it would reach every disk, and the terms would soon run out */
     }
-    if (core_epoch_ignores_copy(c, p, m)) {
+    if (core_epoch_ignores_copy(c, p, m) ||
+        (m->type == LS_MSG_JOIN && ev->u.message.unvetted && ls_core_needs_vetting(c, from))) {
         return;
     }
     if (m->type == LS_MSG_REACH) {
@@ -316,6 +318,7 @@ static void on_tick(struct ls_core *c)
         core_member_requests_tick(c);
         core_keys_tick(c);
         core_site_tick(c);
+        core_tiebreaker_tick(c);
         core_epoch_force_tick(c);
         core_epoch_split_brain_tick(c);
         core_ddl_recovery_tick(c);
@@ -416,6 +419,9 @@ void ls_core_step(struct ls_core *core, const struct ls_event *event)
     case LS_EV_FORCE_PRIMARY:
     case LS_EV_TAKE_OVER:
         core_site_force(c, event->type == LS_EV_TAKE_OVER);
+        break;
+    case LS_EV_ABSTAIN:
+        core_election_abstain(c, event->u.abstains);
         break;
     case LS_EV_SWITCH_SITE:
         core_site_request_switch(c, &event->u.id);

@@ -48,6 +48,11 @@ struct ls_core;
 #define LS_CORE_MAX_EVICTED 32
 #define LS_CORE_SUSPECT_US 5000000 /* the default of suspect_us, which is Galera's */
 
+/* What follows any advice to force a primary component (rule 17, epochs). */
+#define LS_ADVICE_MISSING_NODES                                                                    \
+    "Start a missing node only while it can reach the new primary component, or rebuild it "       \
+    "first: with their old data, missing nodes can form a second one"
+
 /* Read access to the host's log.
  *
  * entry_get() fills `out`, whose payload is valid until the next action on the log is performed. A
@@ -106,6 +111,10 @@ struct ls_core_params {
 
     /* writer.stall_timeout (rule 63, the writer); the leader's value counts. */
     int64_t writer_stall_us;
+
+    /* pc.tiebreaker_wait: for how long a member that has just started does without the tiebreaker's
+     * vote (rule 71). Default 30 s. */
+    int64_t tiebreaker_wait_us;
 
     uint8_t managed;       /* 1: cluster.managed (rule 59, commits under a cluster manager) */
     uint8_t commit_early;  /* 1: commit.early (rule 57) */
@@ -220,6 +229,8 @@ enum ls_event_type {
     /* Move the votes to this member's site (rule 49, switchover); zero: withdraw that. */
     LS_EV_SWITCH_SITE,
     LS_EV_TAKE_OVER, /* force a primary component in place of a lost site (rule 50, takeover) */
+    /* Whether this node stays out of elections from now on (rule 74, one cluster of a name). */
+    LS_EV_ABSTAIN,
 };
 
 struct ls_event {
@@ -251,6 +262,7 @@ struct ls_event {
             /* APPEND of a large entry without its payload: the host has that, buffered or as a
              * local submission. */
             bool payload_here;
+            bool unvetted; /* JOIN: the allow list has not passed this connection yet */
         } message;
         struct {
             struct ls_uuid from;
@@ -291,6 +303,7 @@ struct ls_event {
         struct ls_node_key node; /* KEY, REMOVE */
         uint8_t weight;          /* WEIGHT */
         uint16_t format;         /* RAISE_FORMAT */
+        bool abstains;           /* ABSTAIN */
         bool inconsistent;       /* LEAVE: that is why */
         struct ls_uuid id;       /* EVICT, FORGET, RETRANSMITTED, SWITCH_SITE */
     } u;
@@ -478,6 +491,9 @@ void ls_core_get_seen(struct ls_core *core, struct ls_config *out);
 
 /* Whether the node is connected, and was heard within suspect_us. */
 bool ls_core_sees(struct ls_core *core, const struct ls_uuid *id);
+
+/* Whether this peer's JOIN would count only once the allow list has passed its connection. */
+bool ls_core_needs_vetting(const struct ls_core *core, const struct ls_uuid *id);
 
 /* Whether this peer's answer is about to be late. Only then is LS_EV_RETRANSMITTED urgent. */
 bool ls_core_awaits_answer(struct ls_core *core, const struct ls_uuid *id);

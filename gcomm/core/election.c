@@ -127,7 +127,22 @@ static bool has_granted(struct ls_core *c, const struct ls_uuid *id)
         return true;
     }
     p = core_peers_find(c, id);
-    return p != NULL && p->vote.granted;
+    return p != NULL && p->vote.granted && !core_tiebreaker_is_deferred(c, id);
+}
+
+/* An operator's forced campaign has checks of its own (epoch.c). */
+static bool abstains(const struct ls_core *c, bool forced)
+{
+    return c->candidate.abstains && !core_is_primary(c) && !forced;
+}
+
+void core_election_abstain(struct ls_core *c, bool abstains)
+{
+    if (c->candidate.abstains && !abstains && c->candidate.attempts > 0) {
+        c->candidate.due_us = c->now_us + random_below(c, 2 * BACKOFF_US);
+        c->candidate.attempts = 0;
+    }
+    c->candidate.abstains = abstains;
 }
 
 /* The first campaign after an outage uses a term above all earlier ones. The disks of all members
@@ -322,6 +337,10 @@ static void try_win(struct ls_core *c)
         core_follower_become(c, &ls_uuid_zero); /* the adopted log says that we were removed */
         return;
     }
+    if (abstains(c, c->epoch.forcing)) {
+        core_follower_become(c, &ls_uuid_zero);
+        return;
+    }
     if (c->epoch.forcing ? !core_epoch_force_has_answers(c)
                          : !core_quorum_majority(c, has_granted)) {
         ask_all(c); /* an adopted log may have brought new voters */
@@ -424,6 +443,7 @@ void core_election_on_vote_req(struct ls_core *c, const struct ls_uuid *from,
     /* A leader that asks for votes in a later term has stepped down. */
     bool leader_asks = m->term > c->term && ls_uuid_equal(&c->leader_id, from);
     bool leader_alive = core_election_has_leader(c) && !leader_asks;
+    const bool forced = (m->flags & LS_VOTE_FORCE) != 0;
     bool granted = false;
     struct peer *p = core_peers_find(c, from);
     struct ls_msg *r;
@@ -435,7 +455,7 @@ void core_election_on_vote_req(struct ls_core *c, const struct ls_uuid *from,
     if (!learn_commit(c, m)) {
         return;
     }
-    if ((m->flags & LS_VOTE_FORCE) != 0 && core_epoch_force_wins_tie(c, from, m->term)) {
+    if (forced && core_epoch_force_wins_tie(c, from, m->term)) {
         return;
     }
     if (core_quorum_log_is_discarded(c) &&
@@ -453,6 +473,8 @@ void core_election_on_vote_req(struct ls_core *c, const struct ls_uuid *from,
          * before the voters that must win have campaigned once. */
     } else if (leads_before(c, from, m)) {
         /* Refuse. The candidate may be far behind, and this node campaigns too. */
+    } else if (abstains(c, forced) || (!forced && core_tiebreaker_is_deferred(c, from))) {
+        /* Refuse. Another cluster of this name may run (rule 74), or a later epoch (rule 71). */
     } else if (m->u.vote.pre) {
         granted = m->term > c->term && (!leader_alive || m->u.vote.transfer);
     } else if (!leader_alive || m->u.vote.transfer) {
@@ -461,11 +483,11 @@ void core_election_on_vote_req(struct ls_core *c, const struct ls_uuid *from,
         }
         if (m->term == c->term && (ls_uuid_is_zero(&c->vote) || ls_uuid_equal(&c->vote, from)) &&
             c->role != LS_ROLE_LEADER && !has_leader_of(c, m) &&
-            ((m->flags & LS_VOTE_FORCE) == 0 || core_epoch_may_vote_for_force(c))) {
+            (!forced || core_epoch_may_vote_for_force(c))) {
             struct ls_action *a;
             granted = true;
             c->vote = *from;
-            c->epoch.forced_by = (m->flags & LS_VOTE_FORCE) != 0 ? *from : ls_uuid_zero;
+            c->epoch.forced_by = forced ? *from : ls_uuid_zero;
             if (c->role != LS_ROLE_JOINER) {
                 core_follower_become(c, &ls_uuid_zero);
             }

@@ -8,6 +8,8 @@ bool core_election_may_campaign(const struct ls_core *c);
 /* Restarts the election timeout. */
 void core_election_reset(struct ls_core *c);
 void core_election_note_leader_heard(struct ls_core *c);
+/* LS_EV_ABSTAIN. */
+void core_election_abstain(struct ls_core *c, bool abstains);
 void core_election_tick(struct ls_core *c);
 /* A candidate has a connection to this peer again. */
 void core_election_voter_up(struct ls_core *c, const struct ls_uuid *id);

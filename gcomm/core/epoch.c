@@ -348,6 +348,21 @@ void core_epoch_recall(struct ls_core *c, const struct ls_config *former)
     }
 }
 
+/* The missing nodes may have a quorum of the previous epoch, and know nothing of this one. */
+static void log_left_behind(struct ls_core *c, const struct ls_config *first)
+{
+    uint32_t count = 0;
+
+    for (uint32_t i = 0; i < first->missing_count; i++) {
+        count += first->missing[i].absence == LS_ABSENCE_FAILED ||
+                 first->missing[i].absence == LS_ABSENCE_OUTAGE;
+    }
+    if (count > 0 && !core_site_takes_over(c)) {
+        core_log(c, LS_LOGGER_INFO, "This primary component begins without some former members. %s",
+                 LS_ADVICE_MISSING_NODES);
+    }
+}
+
 void core_epoch_bootstrap(struct ls_core *c, const struct ls_uuid *group, int64_t seqno,
                           uint16_t format)
 {
@@ -376,6 +391,7 @@ void core_epoch_bootstrap(struct ls_core *c, const struct ls_uuid *group, int64_
     me.state = LS_NODE_JOINED;
     ls_config_add(&first, &me);
     core_missing_record(c, &first); /* before the log is reset */
+    log_left_behind(c, &first);
     core_plan_begin_epoch(c, &first, seqno);
     core_site_begin_epoch(c, &first, seqno);
 
@@ -467,6 +483,17 @@ static bool sees_primary_peer(struct ls_core *c)
     return false;
 }
 
+/* The host knows which peers have the addresses of this cluster's nodes (rule 74). */
+static bool sees_rival(const struct ls_core *c)
+{
+    bool sees = false;
+
+    for (uint32_t i = 0; i < c->peer_count && c->candidate.abstains; i++) {
+        sees |= c->peers[i].up && core_epoch_is_other_cluster(c, &c->peers[i]);
+    }
+    return sees;
+}
+
 static bool may_force(struct ls_core *c, const char **why)
 {
     if (c->role == LS_ROLE_IDLE || c->role == LS_ROLE_LEFT || core_is_leaving(c)) {
@@ -478,6 +505,9 @@ static bool may_force(struct ls_core *c, const char **why)
     } else if (sees_primary_peer(c)) {
         *why = "a reachable node is in one already. Fix the connections between this node and the "
                "other nodes; it then rejoins automatically";
+    } else if (sees_rival(c)) {
+        *why = "another cluster of this name runs at the address of one of its nodes. Stop that "
+               "cluster first";
     } else if (core_roles_is_own_replica(c) && !core_site_takes_over(c)) {
         *why = "it is a replica. Set pc.bootstrap on a voter. If the voters are lost for good, run "
                "'lockstepctl recover'";
@@ -742,6 +772,7 @@ void core_epoch_force_complete(struct ls_core *c)
     next.epoch_id = ls_uuid_generate(&c->prng);
     core_lineage_link(c, &next);
     core_missing_record(c, &next);
+    log_left_behind(c, &next);
     core_site_begin_epoch(c, &next, c->last.seqno);
     /* Nothing that was pending counts any more, nor a configuration that an IST has not reached. */
     core_store_adopt_config(c, &next,

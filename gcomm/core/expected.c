@@ -21,12 +21,13 @@ static void drop(struct ls_config *c, uint32_t at)
 }
 
 /* The log of a learner or an early voter may begin after entries that it needs to certify by
- * itself. A node that was stopped or evicted has given its vote up. */
+ * itself. A node that was evicted, or has left as inconsistent, is to take no part. */
 static bool keeps_vote(const struct ls_config *before, const struct ls_member *m,
                        enum ls_absence absence)
 {
-    return (absence == LS_ABSENCE_FAILED || absence == LS_ABSENCE_OUTAGE) && !m->early_vote &&
-           ls_member_votes(m, ls_config_weight(before)) > 0;
+    return (absence == LS_ABSENCE_FAILED || absence == LS_ABSENCE_OUTAGE ||
+            absence == LS_ABSENCE_STOPPED) &&
+           !m->early_vote && ls_member_votes(m, ls_config_weight(before)) > 0;
 }
 
 /* The missing nodes may have commits that a new epoch lacks. */

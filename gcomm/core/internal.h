@@ -175,6 +175,7 @@ struct peer {
     bool unreachable; /* its connection broke and a reconnect was refused */
     int64_t unreachable_us;
     int64_t heard_us; /* its last message, or when this record was made */
+    int64_t met_us;   /* when that process first connected */
 
     int64_t refused_us; /* last REFUSE sent to it */
 
@@ -368,6 +369,8 @@ struct follower_state {
 struct candidate_state {
     bool pre_vote;
     bool transfer;
+    bool abstains;         /* see LS_EV_ABSTAIN */
+    int64_t tie_logged_us; /* met_us of the tiebreaker whose wait was logged */
     uint32_t attempts;     /* campaigns since a leader was last heard */
     int64_t asked_us;      /* when the votes of this attempt were asked for */
     int64_t round_trip_us; /* of a vote: the longest recent one */

@@ -64,7 +64,8 @@ static const char *check_configs(const struct ls_core *c)
     for (uint32_t i = 0; i < c->latest.missing_count; i++) { /* rule 71 */
         const struct ls_missing *m = &c->latest.missing[i];
 
-        REQUIRE(!m->votes || m->absence == LS_ABSENCE_FAILED || m->absence == LS_ABSENCE_OUTAGE);
+        REQUIRE(!m->votes ||
+                (m->absence != LS_ABSENCE_EVICTED && m->absence != LS_ABSENCE_INCONSISTENT));
     }
     return NULL;
 }

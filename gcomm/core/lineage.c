@@ -230,6 +230,32 @@ bool core_lineage_lacks_commit(struct ls_core *c, const struct ls_log_pos *commi
 
 /* ---- the joiner ---- */
 
+bool core_lineage_needs_epoch(const struct ls_core *c, const struct peer *p)
+{
+    return !p->epoch_known && c->latest.count > 0 &&
+           (c->me.no_data || core_early_commit_is_open(c));
+}
+
+/* An arbitrator does not certify, and may not know what is committed. Its own epoch has all of
+ * that. Another one may lack any write-set of its log, so the leader must compare the last. */
+static void name_last_write_set(struct ls_core *c, const struct peer *p, struct ls_msg *join)
+{
+    struct ls_entry e;
+
+    if (!p->epoch_known || ls_uuid_equal(&p->epoch.id, &c->latest.epoch_id)) {
+        return;
+    }
+    for (uint64_t i = c->last.index; i > c->base.index && c->log.entry_get(c->log.ctx, i, &e);
+         i--) {
+        if (e.type == LS_ENTRY_WRITESET && e.verdict != LS_VERDICT_FAIL) {
+            join->flags |= LS_JOIN_COMMIT;
+            join->u.join.last_commit = ls_entry_pos(&e);
+            join->u.join.pos = i > join->u.join.pos.index ? ls_entry_pos(&e) : join->u.join.pos;
+            return;
+        }
+    }
+}
+
 /* Without a stored certification result, only the database shows that a write-set was committed.
  * Not so one that it may have committed early, and that its own epoch lacks (rule 57). */
 void core_lineage_name_commit(struct ls_core *c, const struct peer *p, struct ls_msg *join)
@@ -240,6 +266,7 @@ void core_lineage_name_commit(struct ls_core *c, const struct peer *p, struct ls
     struct ls_entry e;
 
     if (c->me.no_data) {
+        name_last_write_set(c, p, join);
         return;
     }
     for (uint64_t i = join->u.join.pos.index;

@@ -31,4 +31,8 @@ enum ls_data_fate core_lineage_on_welcome(struct ls_core *c, const struct ls_msg
 enum ls_lineage_result core_lineage_check(struct ls_core *c, const struct peer *p,
                                           const struct ls_config *config, struct ls_log_pos *base);
 
+/* Whether this node's JOIN must wait until the peer has announced its epoch, on which the last
+ * commit in it depends. */
+bool core_lineage_needs_epoch(const struct ls_core *c, const struct peer *p);
+
 #endif

@@ -425,11 +425,13 @@ static void log_data_protected(struct ls_core *c, const struct peer *p)
     c->refused_group = p->epoch.group;
     core_log(c, LS_LOGGER_ERROR,
              "Not joining node %s: it is in another cluster (state UUID %s), and this node's data "
-             "(%s, up to seqno %lld) would be lost. This node waits for its own cluster. Only if "
-             "that is no longer needed, stop this node, %s and start it again",
+             "(%s, up to seqno %lld) would be lost. To keep them, stop that cluster. To give them "
+             "up, %s",
              LS_UUID_STR(&p->id), LS_UUID_STR(&p->epoch.group), LS_UUID_STR(&c->keep),
              (long long)(database > c->last.seqno ? database : c->last.seqno),
-             c->me.no_data ? "empty the arbitrator's directory" : "remove grastate.dat here");
+             c->me.no_data ? "stop the arbitrator, empty the arbitrator's directory and start it"
+                           : "run 'lockstepctl follow' here, or remove grastate.dat while this "
+                             "node is stopped");
 }
 
 static void send_leave(struct ls_core *c, const struct ls_uuid *to)
@@ -444,6 +446,14 @@ static void send_leave(struct ls_core *c, const struct ls_uuid *to)
 }
 
 /* ---- messages ---- */
+
+/* The list is a table of the server, which can be read only in a primary component. So it holds
+ * back no node without which there might never be one. A new node repeats its request. */
+bool ls_core_needs_vetting(const struct ls_core *core, const struct ls_uuid *id)
+{
+    return core->role == LS_ROLE_LEADER && !core_peers_is_member(core, id) &&
+           !core_quorum_votes(core, id);
+}
 
 void core_members_on_join(struct ls_core *c, struct peer *p, const struct ls_msg *m)
 {
@@ -755,6 +765,9 @@ void core_members_send_join(struct ls_core *c)
         if (p->epoch_known && protects_data_from(c, &p->epoch.group)) {
             log_data_protected(c, p);
             continue;
+        }
+        if (core_lineage_needs_epoch(c, p)) {
+            continue; /* the JOIN is repeated */
         }
         core_keys_offer(c, p);
         m = core_send(c, &p->id, LS_MSG_JOIN);

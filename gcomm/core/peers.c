@@ -99,6 +99,7 @@ void core_peers_on_up(struct ls_core *c, const struct ls_uuid *id, uint64_t inca
     core_writer_peer_up(c, p, fresh);
     if (fresh) {
         p->incarnation = incarnation;
+        p->met_us = c->now_us;
         p->join.wanted = false;
         p->join.heard = false;
         p->join.heard_need_state = false;

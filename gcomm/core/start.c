@@ -51,7 +51,7 @@ static bool is_unchanged(const struct ls_start_evidence *ev)
 /* Rule 34. A bootstrap only asks the members whether they object, which a copy must not do. */
 static bool remembers(const struct ls_start_evidence *ev)
 {
-    return ev->bootstrap ? changes_of(ev).count < 2 : is_unchanged(ev);
+    return ev->confirmed || (ev->bootstrap ? changes_of(ev).count < 2 : is_unchanged(ev));
 }
 
 /* A copy can have every setting of its original, but not its machine. The files must also be those
@@ -61,7 +61,7 @@ static bool is_in_place(const struct ls_start_evidence *ev)
     const struct ls_start_home *a = &ev->files.home;
     const struct ls_start_home *b = &ev->home;
 
-    return (is_unchanged(ev) ||
+    return (ev->confirmed || is_unchanged(ev) ||
             (a->machine != 0 && a->machine == b->machine && a->address == b->address)) &&
            (!has_position(ev) || ls_uuid_equal(&ev->position.uuid, &ev->files.member_group));
 }
@@ -299,13 +299,13 @@ static void check_foreign(const struct ls_start_evidence *ev, struct ls_start_pl
     if (applied || (ev->position.seqno > f->last.seqno && view->view_seqno < ev->position.seqno)) {
         drop_log(ev, plan, LS_WHY_OTHER_PROVIDER, "the database has run under another provider");
     } else if (start_loss_is_permitted(ev, &last.uuid, last.seqno)) {
-        start_loss_permit(plan, LS_START_NEW_LOG, why);
+        start_loss_permit(ev, plan, LS_START_NEW_LOG, why);
     } else if (first && view->view_seqno == ev->position.seqno && fit && !ev->bootstrap) {
         start_plan_set(plan, LS_START_SST, LS_WHY_OTHER_PROVIDER, LS_LOGGER_INFO,
                        "This node keeps its vote and needs an SST: %s", why);
         plan->position = no_position;
     } else {
-        start_loss_refuse(plan, "Not starting", why,
+        start_loss_refuse(ev, plan, "Not starting", why,
                           "start the other nodes, remove grastate.dat here and join them, which "
                           "replaces this database",
                           &last);
@@ -365,7 +365,7 @@ static void guard_bootstrap(const struct ls_start_evidence *ev, struct ls_start_
     if (l.nothing) {
         plan->action = same ? LS_START_SST : LS_START_NEW_LOG;
     } else if (start_loss_is_permitted(ev, &last.uuid, last.seqno)) {
-        start_loss_permit(plan, same ? LS_START_SST : LS_START_NEW_LOG, l.text);
+        start_loss_permit(ev, plan, same ? LS_START_SST : LS_START_NEW_LOG, l.text);
     } else if (elsewhere && start_is_snapshot(ev, &l)) {
         start_plan_set(plan, LS_START_NEW_LOG, LS_WHY_SNAPSHOT, LS_LOGGER_INFO,
                        "This data directory is a snapshot of another node, which was paused at "
@@ -373,7 +373,7 @@ static void guard_bootstrap(const struct ls_start_evidence *ev, struct ls_start_
                        "without the later commits in its write-set log (up to seqno %lld)",
                        (long long)f->paused_seqno, LS_UUID_STR(&f->group), (long long)last.seqno);
     } else if (elsewhere) {
-        start_loss_refuse(plan,
+        start_loss_refuse(ev, plan,
                           "Not bootstrapping from files that were last used under another node "
                           "name or address. For a separate cluster from a copy, discard the rest",
                           l.text,
@@ -397,7 +397,7 @@ static void guard_bootstrap(const struct ls_start_evidence *ev, struct ls_start_
         plan->position = *stored;
     } else {
         start_loss_refuse(
-            plan, "Not bootstrapping the cluster", l.text,
+            ev, plan, "Not bootstrapping the cluster", l.text,
             continues ? "join that cluster if it is running; otherwise run 'lockstepctl recover "
                         "--keep-commits'"
             : stored->seqno < 0
@@ -445,9 +445,9 @@ static void bootstrap_unproven(const struct ls_start_evidence *ev, struct ls_sta
                    "do not continue this database",
                    (long long)ev->files.ahead.last.seqno + 1, (long long)last.seqno);
     if (start_loss_is_permitted(ev, &last.uuid, last.seqno)) {
-        start_loss_permit(plan, LS_START_NEW_LOG, why);
+        start_loss_permit(ev, plan, LS_START_NEW_LOG, why);
     } else {
-        start_loss_refuse(plan, "Not bootstrapping the cluster", why,
+        start_loss_refuse(ev, plan, "Not bootstrapping the cluster", why,
                           "bootstrap another node, and start this one normally", &last);
     }
 }
@@ -509,7 +509,7 @@ static struct ls_uuid kept_history(const struct ls_start_evidence *ev,
         logged && f->last.seqno > plan->position.seqno ? f->last.seqno : plan->position.seqno;
     bool named = ls_uuid_equal(&ev->permit.uuid, &kept) && ev->permit.seqno == newest;
 
-    return named ? ls_uuid_zero : kept;
+    return named || ls_start_is_given_up(ev) ? ls_uuid_zero : kept;
 }
 
 static void complete(const struct ls_start_evidence *ev, struct ls_start_plan *plan)
@@ -531,7 +531,11 @@ static void complete(const struct ls_start_evidence *ev, struct ls_start_plan *p
     plan->remembers = !logless && remembers(ev);
     plan->renews_id = logless && plan->action == LS_START_SST;
     plan->in_place = is_in_place(ev);
-    if (!logless && plan->action != LS_START_NEW_MEMBER && is_copy(ev)) {
+    if (logless || plan->action == LS_START_NEW_MEMBER || ev->confirmed ||
+        (ev->moved_here && !changes_of(ev).renamed)) {
+        return;
+    }
+    if (is_copy(ev)) {
         plan->in_place = false;
         start_plan_set(
             plan, LS_START_NEW_MEMBER, LS_WHY_COPY, LS_LOGGER_INFO,
@@ -542,7 +546,7 @@ static void complete(const struct ls_start_evidence *ev, struct ls_start_plan *p
                           : "joins as a new member the cluster that wsrep_cluster_address leads "
                             "to. If no such cluster runs, bootstrap the node that stopped last, "
                             "with galera_new_cluster");
-    } else if (!logless && plan->action != LS_START_NEW_MEMBER && is_transplanted(ev)) {
+    } else if (is_transplanted(ev) && !ev->moved_here) {
         /* With the member's id, a copy could vote a second time beside its original. */
         plan->transplanted = true;
         start_plan_set(plan, LS_START_NEW_MEMBER, LS_WHY_COPY, LS_LOGGER_INFO,

@@ -76,11 +76,11 @@ bool ls_start_taken_over(const struct ls_start_evidence *ev, const struct ls_sta
                        (long long)kept + 1);
     }
     if (start_loss_is_permitted(ev, &name.uuid, last)) {
-        start_loss_permit(plan, LS_START_CONTINUE, loss);
+        start_loss_permit(ev, plan, LS_START_CONTINUE, loss);
         return true;
     }
     advise(advice, sizeof(advice), kept, base, last, exact);
-    start_loss_refuse(plan, "Not joining the site that has taken over", loss, advice, &name);
+    start_loss_refuse(ev, plan, "Not joining the site that has taken over", loss, advice, &name);
     return true;
 }
 
@@ -90,6 +90,21 @@ bool ls_start_is_by_view(const struct ls_start_plan *plan, const struct ls_start
     return plan->offers_view ||
            (plan->ahead.term != 0 && !ls_uuid_equal(&plan->ahead.epoch_id, &answer->epoch_id) &&
             (answer->lineage == LS_LINEAGE_AHEAD || answer->lineage == LS_LINEAGE_DIVERGED));
+}
+
+/* An epoch loses no commit, so one that lacks some has forked: copies pass for its members, or its
+ * disks were restored to an earlier time. */
+static const char *how_to_keep(const struct ls_start_evidence *ev,
+                               const struct ls_start_answer *answer)
+{
+    if (ev->arbitrator) {
+        return "read them with 'lockstepctl log --rows --unconfirmed --from' on the arbitrator's "
+               "directory, and repeat those that the cluster lacks";
+    }
+    return ls_uuid_equal(&answer->epoch_id, &ev->files.member_epoch)
+               ? "stop that cluster and bootstrap this node. If that cluster runs on copies of "
+                 "this one's disks, only stop it, and start this node normally"
+               : "stop that cluster and bootstrap this node";
 }
 
 /* The cluster's seqno rises with every refused attempt, so a refusal is remembered. */
@@ -114,12 +129,12 @@ void ls_start_welcomed(const struct ls_start_evidence *ev, const struct ls_start
         last.seqno >= answer->joined.seqno ? "is ahead of the cluster"
                                            : "it has diverged: the cluster lacks the last of them");
     if (start_loss_is_permitted(ev, &last.uuid, last.seqno)) {
-        start_loss_permit(plan, LS_START_CONTINUE, loss);
+        start_loss_permit(ev, plan, LS_START_CONTINUE, loss);
         return;
     }
     (void)snprintf(what, sizeof(what), "Not joining the cluster, which is at %s:%lld",
                    LS_UUID_STR(&last.uuid), (long long)answer->joined.seqno);
-    start_loss_refuse(plan, what, loss, "stop that cluster and bootstrap this node", &last);
+    start_loss_refuse(ev, plan, what, loss, how_to_keep(ev, answer), &last);
 }
 
 /* Nothing shows that the files are not those of a member that has crashed during a pause. */
@@ -173,7 +188,7 @@ void ls_start_admitted(const struct ls_start_evidence *ev, const struct ls_start
                        "write-set log (up to seqno %lld)",
                        (long long)f->paused_seqno, LS_UUID_STR(&f->group), (long long)last.seqno);
     } else if (start_loss_is_permitted(ev, &last.uuid, last.seqno)) {
-        start_loss_permit(plan, LS_START_CONTINUE, l.text);
+        start_loss_permit(ev, plan, LS_START_CONTINUE, l.text);
     } else if (ev->data.stored.seqno >= 0 && !l.same) {
         start_plan_set(plan, LS_START_CONTINUE, LS_WHY_OTHER_CLUSTER, LS_LOGGER_WARN,
                        "Discarding the log of another database: %s. They are lost unless a node "
@@ -182,6 +197,7 @@ void ls_start_admitted(const struct ls_start_evidence *ev, const struct ls_start
     } else {
         (void)snprintf(what, sizeof(what), "Not joining the cluster, which is at %s:%lld",
                        LS_UUID_STR(&answer->joined.uuid), (long long)answer->joined.seqno);
-        start_loss_refuse(plan, what, l.text, "stop that cluster and bootstrap this node", &last);
+        start_loss_refuse(ev, plan, what, l.text, "stop that cluster and bootstrap this node",
+                          &last);
     }
 }

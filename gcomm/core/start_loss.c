@@ -58,27 +58,57 @@ bool start_is_snapshot(const struct ls_start_evidence *ev, const struct start_lo
            ev->data.stored.seqno >= f->paused_commit && ev->data.stored.seqno <= f->paused_seqno;
 }
 
+/* Without a log, a crashed node's seqno is known only once the storage engine has been asked. */
+bool ls_start_is_given_up(const struct ls_start_evidence *ev)
+{
+    const struct ls_start_files *f = &ev->files;
+    const struct ls_gtid *end = &ev->given_up;
+
+    if (ev->bootstrap || ls_uuid_is_zero(&end->uuid)) {
+        return false;
+    }
+    if (f->last.index > 0) {
+        return ls_uuid_equal(&end->uuid, &f->group) && end->seqno == f->last.seqno;
+    }
+    return ls_uuid_equal(&end->uuid, &ev->position.uuid) ||
+           ls_uuid_equal(&end->uuid, &ev->data.history);
+}
+
 bool start_loss_is_permitted(const struct ls_start_evidence *ev, const struct ls_uuid *group,
                              int64_t seqno)
 {
-    return !ls_uuid_is_zero(group) && ls_uuid_equal(&ev->permit.uuid, group) &&
-           ev->permit.seqno == seqno;
+    return ls_start_is_given_up(ev) ||
+           (!ls_uuid_is_zero(group) && ls_uuid_equal(&ev->permit.uuid, group) &&
+            ev->permit.seqno == seqno);
 }
 
-void start_loss_permit(struct ls_start_plan *plan, enum ls_start_action action, const char *loss)
+void start_loss_permit(const struct ls_start_evidence *ev, struct ls_start_plan *plan,
+                       enum ls_start_action action, const char *loss)
 {
+    if (ls_start_is_given_up(ev)) {
+        start_plan_set(
+            plan, action, LS_WHY_PERMITTED, LS_LOGGER_WARN,
+            "Discarding commits, as 'lockstepctl follow' has asked: %s. They are lost on "
+            "this node",
+            loss);
+        return;
+    }
     start_plan_set(plan, action, LS_WHY_PERMITTED, LS_LOGGER_WARN,
                    "Discarding commits, as log.discard permits: %s. They are lost on this node. "
                    "Remove log.discard from the configuration",
                    loss);
 }
 
-void start_loss_refuse(struct ls_start_plan *plan, const char *what, const char *loss,
-                       const char *to_keep, const struct ls_gtid *last)
+void start_loss_refuse(const struct ls_start_evidence *ev, struct ls_start_plan *plan,
+                       const char *what, const char *loss, const char *to_keep,
+                       const struct ls_gtid *last)
 {
     start_plan_set(plan, LS_START_REFUSE, LS_WHY_LOSES_COMMITS, LS_LOGGER_ERROR,
                    "%s: %s. These commits would be lost. To keep them, %s. To discard them, add "
-                   "log.discard=%s:%lld to wsrep_provider_options",
-                   what, loss, to_keep, LS_UUID_STR(&last->uuid), (long long)last->seqno);
+                   "log.discard=%s:%lld to %s%s",
+                   what, loss, to_keep, LS_UUID_STR(&last->uuid), (long long)last->seqno,
+                   ev->arbitrator ? "the arbitrator's options, and restart it"
+                                  : "wsrep_provider_options",
+                   ev->arbitrator || ev->bootstrap ? "" : ", or run 'lockstepctl follow'");
     plan->position = *last;
 }

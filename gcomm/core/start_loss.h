@@ -20,9 +20,11 @@ bool start_is_snapshot(const struct ls_start_evidence *ev, const struct start_lo
 /* Whether log.discard names this commit. */
 bool start_loss_is_permitted(const struct ls_start_evidence *ev, const struct ls_uuid *group,
                              int64_t seqno);
-void start_loss_permit(struct ls_start_plan *plan, enum ls_start_action action, const char *loss);
-void start_loss_refuse(struct ls_start_plan *plan, const char *what, const char *loss,
-                       const char *to_keep, const struct ls_gtid *last);
+void start_loss_permit(const struct ls_start_evidence *ev, struct ls_start_plan *plan,
+                       enum ls_start_action action, const char *loss);
+void start_loss_refuse(const struct ls_start_evidence *ev, struct ls_start_plan *plan,
+                       const char *what, const char *loss, const char *to_keep,
+                       const struct ls_gtid *last);
 
 void start_plan_set(struct ls_start_plan *plan, enum ls_start_action action,
                     enum ls_start_reason reason, enum ls_logger_level level, const char *fmt, ...)

@@ -6,6 +6,8 @@
 #include <string.h>
 
 #define OWN_PATIENCE_US 15000000 /* a peer that has said that it is primary may be frozen */
+constexpr int64_t PRECEDENCE_US = 5000000; /* for another cluster to try its list and elect */
+constexpr int64_t ORIGINALS_US = 30000000; /* for listed nodes that start after this one */
 
 /* ---- the members in the log (rule 34) ---- */
 
@@ -40,6 +42,7 @@ void ls_start_peers_init(struct ls_start_peers *s, const struct ls_start_evidenc
         .self = *self,
         .remembers = plan->remembers,
         .falls_back = plan->in_place && !plan->remembers && !ev->bootstrap,
+        .follows = ls_start_is_given_up(ev),
         .group = ev->files.member_group,
         .epoch_id = ev->files.member_epoch,
         .met_before = ev->files.met,
@@ -70,7 +73,7 @@ void ls_start_peers_welcomed(struct ls_start_peers *s, const struct ls_config *c
     if (s->falls_back && ls_uuid_equal(&config->epoch_id, &s->epoch_id)) {
         fall_back(s);
     }
-    s->falls_back = false;
+    s->falls_back = s->follows = false;
     s->welcomed = true;
     s->joined_index = joined_index;
     inherit(s, config);
@@ -102,6 +105,9 @@ static bool vouches(const struct ls_start_peers *s, const struct ls_start_scene 
     bool took_over = now->superseded && (s->remembers || s->welcomed) &&
                      ls_expected_find(config, &p->id) != NULL;
 
+    if (s->follows && p->primary && ls_start_peers_is_own_address(s, config, p)) {
+        return true;
+    }
     return p->listed || (((counts(s, ls_config_find(config, &p->id)) && !may_be_clone(config, p)) ||
                           took_over) &&
                          ls_uuid_equal(&p->group, &config->group));
@@ -133,13 +139,35 @@ static bool is_only_member(const struct ls_start_peers *s, const struct ls_confi
     return c->count == 1 && ls_uuid_equal(&c->members[0].id, &s->self);
 }
 
+/* A primary member that is neither listed nor at its address has moved, or is a clone. */
+static bool is_displaced(const struct ls_config *config, const struct ls_start_peer *p)
+{
+    const struct ls_member *m = ls_config_find(config, &p->id);
+
+    return p->primary && !p->listed && m != NULL && m->addr[0] != '\0' &&
+           strcmp(m->addr, p->addr) != 0;
+}
+
+/* Clones dial their originals' addresses. So a starting node does not ask such a peer before the
+ * listed nodes have had their time, unless one of them is in a primary component. */
+static bool awaits_originals(const struct ls_start_peers *s, const struct ls_start_scene *now,
+                             const struct ls_start_peer *peer)
+{
+    bool awaits = !s->welcomed && now->waiting_us < ORIGINALS_US && is_displaced(now->config, peer);
+
+    for (size_t i = 0; i < now->count && awaits; i++) {
+        awaits = !(now->peers[i].up && now->peers[i].listed && now->peers[i].primary);
+    }
+    return awaits;
+}
+
 bool ls_start_peers_may_ask(const struct ls_start_peers *s, const struct ls_start_scene *now,
                             const struct ls_start_peer *peer)
 {
     const struct ls_config *c = now->config;
     bool own_runs = false;
 
-    if (!ls_start_peers_leads_to(s, now, peer)) {
+    if (!ls_start_peers_leads_to(s, now, peer) || awaits_originals(s, now, peer)) {
         return false;
     }
     if (c->count == 0 || now->superseded || is_only_member(s, c) ||
@@ -246,6 +274,12 @@ static bool has_met(const struct ls_start_met *met, uint32_t address)
     return false;
 }
 
+static bool is_dialled(const struct ls_start_peers *s, const struct ls_missing *m)
+{
+    return m->addr[0] != '\0' && m->absence != LS_ABSENCE_EVICTED &&
+           has_met(&s->met, ls_start_address_hash(m->addr));
+}
+
 /* Keeps them in descending order, so that equal sets have equal bytes. */
 static void add_met(struct ls_start_met *met, uint32_t address)
 {
@@ -301,7 +335,86 @@ bool ls_start_peers_told(struct ls_start_peers *s, const struct ls_config *confi
     return false;
 }
 
-/* ---- both ---- */
+/* ---- another cluster of this name (rule 74) ---- */
+
+bool ls_start_peers_is_own_address(const struct ls_start_peers *s, const struct ls_config *config,
+                                   const struct ls_start_peer *peer)
+{
+    bool own = peer->listed;
+
+    for (uint32_t i = 0; i < config->count && !own; i++) {
+        const struct ls_member *m = &config->members[i];
+
+        own = counts(s, m) && m->addr[0] != '\0' && strcmp(m->addr, peer->addr) == 0 &&
+              !ls_uuid_equal(&m->id, &s->self);
+    }
+    for (uint32_t i = 0; i < config->missing_count && !own; i++) {
+        own =
+            is_dialled(s, &config->missing[i]) && strcmp(config->missing[i].addr, peer->addr) == 0;
+    }
+    return own;
+}
+
+static bool answers(const struct ls_start_peer *p)
+{
+    return p->up && !p->silent && !ls_uuid_is_zero(&p->group);
+}
+
+/* A node may always help the primary component that it belongs to. */
+static bool own_component_runs(const struct ls_start_scene *now)
+{
+    bool runs = false;
+
+    for (size_t i = 0; i < now->count; i++) {
+        const struct ls_start_peer *p = &now->peers[i];
+
+        runs = runs || (answers(p) && p->primary &&
+                        is_in_epoch(p, &now->config->group, &now->config->epoch_id));
+    }
+    return runs;
+}
+
+const struct ls_start_peer *ls_start_peers_rival(const struct ls_start_peers *s,
+                                                 const struct ls_start_scene *now)
+{
+    if (now->config->count == 0 || own_component_runs(now)) {
+        return NULL;
+    }
+    for (size_t i = 0; i < now->count; i++) {
+        const struct ls_start_peer *p = &now->peers[i];
+
+        if (answers(p) && p->primary && ls_start_peers_is_own_address(s, now->config, p)) {
+            return p;
+        }
+    }
+    return NULL;
+}
+
+/* Two clusters that start together would each find the other without a primary component. The one
+ * with the lower state UUID goes first, but may have no quorum. Rule 17 orders the epochs of one.
+ */
+static bool gives_precedence(const struct ls_start_peers *s, const struct ls_start_scene *now)
+{
+    bool gives = false;
+
+    for (size_t i = 0; i < now->count; i++) {
+        const struct ls_start_peer *p = &now->peers[i];
+
+        gives = gives || (answers(p) && p->known_us < PRECEDENCE_US &&
+                          ls_uuid_compare(&p->group, &now->config->group) < 0 &&
+                          ls_start_peers_is_own_address(s, now->config, p));
+    }
+    return gives;
+}
+
+bool ls_start_peers_abstains(const struct ls_start_peers *s, const struct ls_start_scene *now)
+{
+    return !own_component_runs(now) &&
+           (!(now->list_tried || s->welcomed) || ls_start_peers_rival(s, now) != NULL ||
+            gives_precedence(s, now));
+}
+
+/* ---- all ---- */
 
 bool ls_start_peers_update(struct ls_start_peers *s, const struct ls_start_scene *now)
 {
@@ -324,7 +437,7 @@ void ls_start_peers_filter(const struct ls_start_peers *s, struct ls_config *con
     for (uint32_t i = 0; i < config->missing_count; i++) {
         struct ls_missing *m = &config->missing[i];
 
-        if (m->absence == LS_ABSENCE_EVICTED || !has_met(&s->met, ls_start_address_hash(m->addr))) {
+        if (!is_dialled(s, m)) {
             m->addr[0] = '\0';
         }
     }

@@ -1,4 +1,4 @@
-/* Which peers a node may join, vote with and dial (rules 34 and 53).
+/* Which peers a node may join, vote with and dial (rules 34, 53 and 74).
  *
  * A log names members and their addresses, and so does every copy of it. They count at once where
  * the files were last used. On that machine with other settings they count once
@@ -19,7 +19,9 @@ struct ls_start_peer {
     bool listed;      /* it was found at an address in wsrep_cluster_address */
     const char *addr; /* that it announces */
     bool primary;
+    bool silent; /* the connection is up, but nothing has arrived on it for seconds */
     struct ls_uuid group, epoch_id; /* zero: not announced */
+    int64_t known_us;               /* for how long it has been announcing one */
 };
 
 /* What the node knows at this moment. */
@@ -43,6 +45,7 @@ struct ls_start_peers {
     } inherited[LS_MAX_MEMBERS]; /* the members that do not count yet */
     uint32_t inherited_count;
     bool inherits; /* there were such members at the start */
+    bool follows;  /* its data are given up for those of a rival, until it is admitted */
     bool welcomed;
     uint64_t joined_index;
     struct ls_start_met met, met_before;
@@ -70,6 +73,16 @@ bool ls_start_peers_may_ask(const struct ls_start_peers *s, const struct ls_star
  * them, so it is too early to exit. */
 bool ls_start_peers_awaits_other(const struct ls_start_peers *s, const struct ls_start_scene *now,
                                  const struct ls_config *lacking);
+/* Whether the peer has an address of this cluster: a listed one, a member's or a missing node's. */
+bool ls_start_peers_is_own_address(const struct ls_start_peers *s, const struct ls_config *config,
+                                   const struct ls_start_peer *peer);
+/* Returns a *rival*, or NULL: a peer at such an address that is primary in another history or
+ * epoch, while none is in this node's. */
+const struct ls_start_peer *ls_start_peers_rival(const struct ls_start_peers *s,
+                                                 const struct ls_start_scene *now);
+/* Whether a node without a primary component stays out of elections, because there is a rival or
+ * may be one. The host passes that on as LS_EV_ABSTAIN. */
+bool ls_start_peers_abstains(const struct ls_start_peers *s, const struct ls_start_scene *now);
 /* The files may be a copy with its original's member id, which must not vote in its place. The node
  * then exchanges only epochs with a peer that it is not led to. */
 bool ls_start_peers_is_wary(const struct ls_start_peers *s);

@@ -3,6 +3,8 @@
  * commit without it, so the order is reversed. */
 #include "gcomm/core/tiebreaker.h"
 
+#include "gcomm/core/actions.h"
+#include "gcomm/core/epoch.h"
 #include "gcomm/core/member_requests.h"
 #include "gcomm/core/peers.h"
 #include "gcomm/core/quorum.h"
@@ -78,4 +80,36 @@ void core_tiebreaker_committed(struct ls_core *c, const struct ls_config *before
     c->leader.restates =
         ls_config_votes(&c->committed) > votes &&
         ((votes > 0 && votes % 2 == 0) || ls_config_tiebreaker(&c->committed) != NULL);
+}
+
+/* ---- the wait at a start ---- */
+
+/* While this node was down, an operator may have forced the missing members into a later epoch, and
+ * only they know that. The time counts from the tiebreaker's arrival, because machines that come
+ * back together do so in any order, however long this one has waited. */
+bool core_tiebreaker_is_deferred(const struct ls_core *c, const struct ls_uuid *id)
+{
+    const struct peer *p = c->states.view == VIEW_NONE ? core_peers_find(c, id) : NULL;
+
+    return p != NULL && c->now_us - p->met_us < c->params.tiebreaker_wait_us &&
+           (ls_config_is_tiebreaker(&c->old, id) || ls_config_is_tiebreaker(&c->latest, id));
+}
+
+void core_tiebreaker_tick(struct ls_core *c)
+{
+    const struct ls_missing *t =
+        c->states.view == VIEW_NONE ? ls_config_tiebreaker(&c->latest) : NULL;
+    const struct peer *p = t != NULL ? core_peers_find(c, &t->id) : NULL;
+
+    if (p == NULL || !p->up || p->met_us == c->candidate.tie_logged_us ||
+        c->now_us - p->met_us < c->params.quiet_us || !core_tiebreaker_is_deferred(c, &p->id) ||
+        !ls_uuid_is_zero(&c->leader_id) || core_epoch_is_superseded(c)) {
+        return;
+    }
+    c->candidate.tie_logged_us = p->met_us;
+    core_log(c, LS_LOGGER_INFO,
+             "Node %s can break the tie, but this node first waits up to %lld s for the missing "
+             "members (pc.tiebreaker_wait). If one of them was bootstrapped or recovered without "
+             "this node, start it now, or stop this node",
+             t->name, (long long)(c->params.tiebreaker_wait_us / 1000000));
 }

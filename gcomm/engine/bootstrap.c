@@ -18,6 +18,7 @@
 
 #include "gcomm/core/expected.h"
 #include "gcomm/engine/internal.h"
+#include "gcomm/engine/joining.h"
 #include "gcomm/engine/loop.h"
 #include "gcomm/engine/old_release.h"
 #include "gcomm/engine/peers.h"
@@ -351,6 +352,20 @@ static void refuse_running(struct ls_engine *e, const struct engine_peer *p)
     engine_finish(e, text);
 }
 
+/* Rule 74. */
+static void refuse_rival(struct ls_engine *e, const struct engine_peer *p)
+{
+    char text[300];
+
+    e->bootstrap.probe_until_us = 0;
+    (void)snprintf(text, sizeof(text),
+                   "%.26s at %.40s runs another cluster of this name. Stop that one first. For a "
+                   "separate cluster, set another wsrep_cluster_name",
+                   p->name, p->addr);
+    ls_error_log("Not bootstrapping the cluster: %s", text);
+    engine_finish(e, text);
+}
+
 void engine_bootstrap_on_message(struct ls_engine *e, const struct ls_uuid *peer,
                                  const struct ls_msg *msg)
 {
@@ -371,6 +386,9 @@ void engine_bootstrap_on_message(struct ls_engine *e, const struct ls_uuid *peer
     } else if (announces && msg->u.epoch.primary &&
                ls_uuid_equal(&msg->u.epoch.group, &e->position.uuid)) {
         refuse_running(e, p);
+    } else if (announces && msg->u.epoch.primary && p != NULL &&
+               engine_joining_is_own_address(e, p) && !ends_at(e, &e->opt.alone_at)) {
+        refuse_rival(e, p);
     } else {
         compare(e, peer, msg);
     }

@@ -126,6 +126,9 @@ struct ls_engine_state {
     struct ls_start_data data;
     bool bootstrap;
     struct ls_gtid permit;       /* log.discard */
+    struct ls_gtid given_up;     /* see ls_start_evidence */
+    bool confirmed;              /* likewise, by lockstepctl move */
+    const char *moved_to;        /* node.moved_to; may be NULL */
     const char *cluster_address; /* may be NULL */
     /* Collects what LS_START_ASK_POSITION or LS_START_ASK_VIEW asks for, during ls_engine_create().
      * NULL: there is no database whose commits need protection. */

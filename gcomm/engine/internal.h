@@ -178,6 +178,9 @@ struct engine_peer {
     bool listed; /* it was found at an address in wsrep_cluster_address */
     bool foreign_logged;
     bool primary;
+    bool silent; /* see ls_start_peer */
+    uint64_t heard_bytes;
+    int64_t heard_us;               /* when that count last rose */
     struct ls_uuid group, epoch_id; /* as it has announced; zero: it has not */
     int64_t announced_us;
     bool has_spoken; /* bootstrap.c: it has sent a message during the probe */
@@ -293,7 +296,10 @@ struct joining {
     struct ls_start_peers rule;
     bool settled; /* the identity file names this place as its home */
     bool port_closed;
-    int64_t tried_us; /* when every listed address had answered or failed; 0: not yet */
+    bool abstains;           /* as the core was told last */
+    struct ls_uuid declined; /* see ls_gate */
+    int64_t declined_seqno;  /* the last commit that it has kept from that epoch */
+    int64_t tried_us;        /* when every listed address had answered or failed; 0: not yet */
     int64_t update_us, tell_us, own_dialled_us;
     int64_t open_us; /* when this node was last primary, or has started */
     int64_t started_us;

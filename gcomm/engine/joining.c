@@ -1,15 +1,17 @@
-/* Collects what the peers answer for the decisions of gcomm/core/start.h and start_peers.h, and
+/* Collects what the peers answer for the decisions of gcomm/core/gate.h and start_peers.h, and
  * enforces them.
  *
  * Any node with the cluster's name may connect, since clusters dial addresses that other nodes have
  * by now. But a node asks for admission only where its own configuration or its own log leads. */
 #include "gcomm/engine/joining.h"
 
+#include "gcomm/core/gate.h"
 #include "gcomm/engine/forming.h"
 #include "gcomm/engine/loop.h"
 #include "gcomm/engine/old_release.h"
 #include "gcomm/engine/peers.h"
 #include "gcomm/engine/recovery.h"
+#include "gcomm/engine/restart.h"
 #include "gcomm/log/evidence.h"
 
 #include <string.h>
@@ -17,7 +19,7 @@
 #define FOREIGN_PATIENCE_US 5000000 /* the listed nodes may answer a moment later */
 #define ANNOUNCE_US 500000          /* a peer announces its epoch as soon as it is connected */
 #define LIST_LIMIT_US 10000000      /* a name server may never answer */
-#define OWN_DIAL_US 3000000         /* behind NAT, its own address may lead nowhere */
+#define SILENT_US 5000000           /* an idle connection carries a PING every second */
 #define UPDATE_US 200000
 #define TELL_US 1000000
 
@@ -46,23 +48,39 @@ void engine_joining_set_members(struct ls_engine *e, const struct ls_config *con
     ls_net_set_missing(e->net, &known);
 }
 
-/* ---- rule 34 ---- */
+/* ---- the facts ---- */
 
 struct scene {
-    struct ls_start_scene now;
+    struct ls_gate gate;
     struct ls_start_peer peers[PEERS_MAX]; /* in the order of the engine's */
 };
+
+/* The nodes of an earlier release may have gone on without this one, in a later epoch (rule 27). */
+static bool may_meet_old_release(const struct ls_engine *e)
+{
+    char why[LS_ADVICE_SIZE];
+
+    return engine_old_release_is_outdated(e) &&
+           (e->joining.tried_us == 0 || engine_old_release_is_near(e, why));
+}
 
 static void describe(struct ls_engine *e, struct scene *s)
 {
     const struct joining *j = &e->joining;
-    struct ls_core_status st;
+    struct ls_gate *g = &s->gate;
 
-    ls_core_get_status(e->core, &st);
-    s->now = (struct ls_start_scene){.config = st.config,
+    *g = (struct ls_gate){.rule = &j->rule,
+                          .bootstraps = e->bootstrap.requested,
+                          .stays_empty = !ls_forming_may_join(&e->forming.rule),
+                          .removed = e->trust.refused_us != 0,
+                          .has_source = engine_restart_has_source(e),
+                          .old_release = may_meet_old_release(e),
+                          .declined = j->declined};
+    ls_core_get_status(e->core, &g->core);
+    g->now = (struct ls_start_scene){.config = g->core.config,
                                      .peers = s->peers,
                                      .count = e->peer_count,
-                                     .superseded = st.superseded,
+                                     .superseded = g->core.superseded,
                                      .list_tried =
                                          j->tried_us != 0 && e->now_us - j->tried_us >= ANNOUNCE_US,
                                      .waiting_us = e->now_us - j->open_us};
@@ -76,34 +94,23 @@ static void describe(struct ls_engine *e, struct scene *s)
                                              .listed = p->listed,
                                              .addr = p->addr,
                                              .primary = p->primary,
+                                             .silent = p->silent,
                                              .group = p->group,
-                                             .epoch_id = p->epoch_id};
+                                             .epoch_id = p->epoch_id,
+                                             .known_us = e->now_us - p->announced_us};
     }
 }
 
-static bool leads_to(struct ls_engine *e, const struct engine_peer *p)
+/* p may be NULL. */
+static const struct ls_start_peer *in_scene(const struct ls_engine *e, const struct scene *s,
+                                            const struct engine_peer *p)
 {
-    struct scene s;
+    static const struct ls_start_peer unknown = {.addr = ""};
 
-    describe(e, &s);
-    return ls_start_peers_leads_to(&e->joining.rule, &s.now, &s.peers[p - e->peers]);
+    return p != NULL ? &s->peers[p - e->peers] : &unknown;
 }
 
-static bool may_ask(struct ls_engine *e, const struct engine_peer *p)
-{
-    struct scene s;
-
-    describe(e, &s);
-    return ls_start_peers_may_ask(&e->joining.rule, &s.now, &s.peers[p - e->peers]);
-}
-
-static bool awaits_other(struct ls_engine *e, const struct ls_config *lacking)
-{
-    struct scene s;
-
-    describe(e, &s);
-    return ls_start_peers_awaits_other(&e->joining.rule, &s.now, lacking);
-}
+/* ---- rule 34 ---- */
 
 bool engine_joining_is_wary(const struct ls_engine *e)
 {
@@ -112,232 +119,215 @@ bool engine_joining_is_wary(const struct ls_engine *e)
 
 bool engine_joining_ignores(struct ls_engine *e, const struct ls_uuid *peer)
 {
-    const struct engine_peer *p = engine_joining_is_wary(e) ? engine_peers_find(e, peer) : NULL;
+    struct scene s;
 
-    return p != NULL && !leads_to(e, p);
+    describe(e, &s);
+    return ls_gate_ignores(&s.gate, in_scene(e, &s, engine_peers_find(e, peer)));
 }
 
-/* Until the peer has announced its epoch, the core names what may be an early entry as its last
- * commit, and rule 35 would refuse the SST that rule 57 asks for. The JOIN is repeated. */
-static bool is_premature(const struct ls_engine *e, const struct engine_peer *p,
-                         const struct ls_msg *join)
+static void log_unlisted(struct ls_engine *e, const struct scene *s, struct engine_peer *p)
 {
-    struct ls_core_status st;
-
-    ls_core_get_status(e->core, &st);
-    return e->was_early && ls_uuid_is_zero(&p->epoch_id) && (join->flags & LS_JOIN_COMMIT) != 0 &&
-           join->u.join.last_commit.index > st.commit;
-}
-
-/* Rule 27. The nodes of an earlier release may have gone on without this one, in a later epoch. */
-static bool may_campaign(struct ls_engine *e)
-{
-    char why[LS_ADVICE_SIZE];
-
-    return !engine_old_release_is_outdated(e) ||
-           (e->joining.tried_us != 0 && !engine_old_release_is_near(e, why));
-}
-
-bool engine_joining_may_send(struct ls_engine *e, const struct ls_uuid *to,
-                             const struct ls_msg *msg)
-{
-    struct engine_peer *p = msg->type == LS_MSG_JOIN ? engine_peers_find(e, to) : NULL;
-
-    if ((msg->type == LS_MSG_JOIN && !ls_forming_may_join(&e->forming.rule)) ||
-        (msg->type == LS_MSG_VOTE_REQ && !may_campaign(e))) {
-        return false;
-    }
-    if (p == NULL) {
-        /* Silence shows the peer that this node does not count for its quorum. */
-        return msg->type == LS_MSG_EPOCH || !engine_joining_ignores(e, to);
-    }
-    if (leads_to(e, p)) {
-        return may_ask(e, p) && !is_premature(e, p, msg);
-    }
-    if (p->foreign_logged || p->listed || ls_uuid_is_zero(&p->group) ||
-        e->now_us - p->announced_us < FOREIGN_PATIENCE_US) {
-        return false;
+    if (p->foreign_logged || ls_uuid_is_zero(&p->group) ||
+        e->now_us - p->announced_us < FOREIGN_PATIENCE_US ||
+        ls_start_peers_leads_to(s->gate.rule, &s->gate.now, in_scene(e, s, p))) {
+        return;
     }
     p->foreign_logged = true;
     ls_info("Not joining %s at %s (cluster state UUID %s): it has this cluster's name, but "
             "wsrep_cluster_address does not lead to its cluster. If that is the right one, add "
             "its address there and restart this node%s",
             p->name, p->addr, LS_UUID_STR(&p->group),
-            ls_uuid_equal(&p->group, &current_config(e)->group)
+            ls_uuid_equal(&p->group, &s->gate.now.config->group)
                 ? ". If it runs on a copy of this cluster's data, stop it, and restart this "
                   "node if it still waits"
                 : "");
-    return false;
 }
 
-/* A bootstrapped copy has this cluster's state UUID and a later epoch. Its entries contradict the
- * log, so the core would discard the database. Its epoch still counts (rule 17), because it may be
- * the cluster that an operator has chosen. */
-static bool is_foreign_leader(struct ls_engine *e, const struct ls_uuid *id)
+static bool ask_gate_to_send(struct ls_engine *e, struct engine_peer *p, uint8_t type)
 {
-    struct engine_peer *p = engine_peers_find(e, id);
+    struct scene s;
 
-    return p != NULL && !p->listed && !ls_uuid_is_zero(&p->epoch_id) &&
-           !ls_uuid_equal(&p->epoch_id, &e->identity.epoch_id) &&
-           ls_uuid_equal(&p->group, &current_config(e)->group) && !leads_to(e, p);
+    describe(e, &s);
+    if (type == LS_MSG_JOIN && p != NULL && !s.gate.stays_empty) {
+        log_unlisted(e, &s, p);
+    }
+    return ls_gate_may_send(&s.gate, in_scene(e, &s, p), type);
+}
+
+bool engine_joining_may_send(struct ls_engine *e, const struct ls_uuid *to,
+                             const struct ls_msg *msg)
+{
+    return ls_gate_is_routine(e->open, false, msg->type) ||
+           ask_gate_to_send(e, engine_peers_find(e, to), msg->type);
 }
 
 /* ---- rule 35 ---- */
 
-static int64_t newest_commit(struct ls_engine *e, int64_t position)
+static int64_t committed(void *ctx, int64_t shown)
 {
-    struct ls_core_status st;
-
-    ls_core_get_status(e->core, &st);
-    return ls_start_newest_commit(&e->evidence, ls_evidence_committed(e->log, position),
-                                  ls_log_recent_base(e->log).seqno, st.database_seqno, e->welcomed);
+    return ls_evidence_committed(ctx, shown);
 }
 
-/* Rule 50. It holds for an IST too, which truncates what this log does not know to be committed. */
-static bool is_left_out(struct ls_engine *e, const struct ls_start_answer *answer,
-                        struct ls_start_plan *plan)
+static struct ls_gate_welcome describe_welcome(struct ls_engine *e, const struct ls_uuid *from,
+                                               const struct ls_msg *m)
 {
-    struct ls_start_evidence ev = e->evidence;
-    struct ls_core_status st;
-
-    ls_core_get_status(e->core, &st);
-    /* It has discarded its log, and the former identity knew the epoch. */
-    if (st.config->count == 0) {
-        ev.files.base_seqno = e->plan.set_aside ? ev.files.base_seqno : e->position.seqno;
-        return e->plan.offers_view && answer->lineage != LS_LINEAGE_PROVEN &&
-               ls_uuid_equal(&e->position.uuid, &answer->joined.uuid) &&
-               ls_start_taken_over(&ev, answer, ev.files.member_rank,
-                                   e->plan.set_aside ? ev.files.last_commit : e->position.seqno,
-                                   plan);
-    }
-    uint64_t rank = ls_epoch_rank(st.config->epoch, &st.config->epoch_id);
-    if (!ls_uuid_equal(&st.config->group, &answer->joined.uuid) ||
-        !ls_rank_supersedes(answer->rank, rank)) {
-        return false;
-    }
-    int64_t last =
-        st.database_seqno > st.last.seqno ? st.database_seqno : newest_commit(e, INT64_MAX);
-    ev.files.base_seqno = ls_log_base(e->log).seqno;
-    return ls_start_taken_over(&ev, answer, rank, last, plan);
-}
-
-/* The admission would replace the log, and then the database. False: this node has left instead, or
- * waits for the component that has its commits. */
-static bool may_be_replaced(struct ls_engine *e, const struct ls_msg *m)
-{
-    const struct ls_config *config = m->u.welcome.config;
-    const struct ls_member *me = ls_config_find(config, &e->identity.id);
-    const struct ls_start_answer answer = {
-        .joined = {config->group, m->u.welcome.joined_pos.seqno},
-        .epoch_id = config->epoch_id,
-        .diverged = (m->flags & LS_WELCOME_DIVERGED) != 0 &&
-                    ls_uuid_equal(&config->group, &current_config(e)->group),
-        .lineage = (m->flags & LS_WELCOME_LINEAGE) != 0 ? m->u.welcome.lineage : 0,
-        .lacks_commit = (m->flags & LS_WELCOME_LACKS_COMMIT) != 0,
-        .rank = ls_epoch_rank(config->epoch, &config->epoch_id),
-        .takeover = config->takeover,
-        .continued = m->u.welcome.from_log ? m->u.welcome.base.seqno : 0,
-    };
-    struct ls_core_params params;
-    struct ls_start_plan plan;
+    const struct ls_member *other = ls_gate_find_double(m->u.welcome.config, &e->identity.id);
+    const int64_t dialled_us = e->joining.own_dialled_us;
 
     ls_mutex_lock(&e->mutex);
-    params = e->params;
+    const bool ignores_quorum = e->params.ignore_quorum || e->params.ignore_sb;
     ls_mutex_unlock(&e->mutex);
-    if ((m->flags & LS_WELCOME_VOTER) != 0 || me == NULL ||
-        me->incarnation != e->identity.incarnation || !e->guarded || e->open) {
-        return true;
-    }
-    if (!is_left_out(e, &answer, &plan)) {
-        if (m->u.welcome.from_log || params.ignore_quorum || params.ignore_sb) {
-            return true;
-        }
-        /* After an admission the log may have been replaced, and the position is of the one before.
-         */
-        bool shown = e->plan.log_usable && !e->welcomed;
-        /* Rule 57: an early commit that its own epoch lacks was never acknowledged. */
-        bool early = e->was_early && ls_uuid_equal(&config->epoch_id, &current_config(e)->epoch_id);
-        int64_t position = shown && !early ? e->position.seqno : LS_SEQNO_UNDEFINED;
-        ls_start_welcomed(&e->evidence, &answer, newest_commit(e, position),
-                          ls_start_is_by_view(&e->plan, &answer) && !e->welcomed, &plan);
-    }
-    if (plan.action != LS_START_REFUSE) {
-        engine_recovery_log_plan(&plan);
-        return true;
-    }
+    return (struct ls_gate_welcome){
+        .msg = m,
+        .ev = &e->evidence,
+        .plan = &e->plan,
+        .incarnation = e->identity.incarnation,
+        .guarded = e->guarded || e->opt.no_data,
+        .was_early = e->was_early,
+        .ignores_quorum = ignores_quorum,
+        .leader_is_older = ls_net_peer_version(e->net, from) != LS_WIRE_VERSION_MAX,
+        .at_own_address = other != NULL ? ls_net_find_node(e->net, other->addr) : ls_uuid_zero,
+        .dialled_us = dialled_us != 0 ? e->now_us - dialled_us : 0,
+        .base_seqno = ls_log_base(e->log).seqno,
+        .recent_base = ls_log_recent_base(e->log).seqno,
+        .committed = committed,
+        .ctx = e->log};
+}
+
+/* The cluster's seqno rises, and a later start must refuse again. */
+static void record_refusal(struct ls_engine *e, const struct ls_start_plan *plan)
+{
     ls_mutex_lock(&e->identity_mutex);
-    e->identity.refused_seqno = plan.position.seqno;
+    e->identity.refused_seqno = plan->position.seqno;
     ls_mutex_unlock(&e->identity_mutex);
     (void)engine_recovery_write_identity(e);
-    if (!awaits_other(e, config)) {
+}
+
+/* False: the admission is ignored, and this node asks again, waits or has left. */
+static bool accept_welcome(struct ls_engine *e, const struct scene *s, const struct ls_uuid *from,
+                           const struct ls_msg *m)
+{
+    const struct ls_gate_welcome welcome = describe_welcome(e, from, m);
+    const struct ls_config *config = m->u.welcome.config;
+    const struct ls_member *other = ls_gate_find_double(config, &e->identity.id);
+    struct joining *j = &e->joining;
+    struct ls_start_plan plan;
+
+    switch (ls_gate_judge(&s->gate, &welcome, &plan)) {
+    case LS_GATE_ACCEPT:
+        engine_recovery_log_plan(&plan);
+        return true;
+    case LS_GATE_IGNORE:
+        break;
+    case LS_GATE_DIAL_SELF:
+        if (j->own_dialled_us == 0) {
+            j->own_dialled_us = e->now_us;
+            ls_net_know(e->net, other->addr);
+        }
+        break;
+    case LS_GATE_ADDRESS_TAKEN:
+        ls_error_log("Not joining the cluster: this node announces the address %s, where the "
+                     "member %s is running. If this machine is a clone of that one, give it its "
+                     "own wsrep_node_address and wsrep_node_name, and start it again",
+                     other->addr, other->name);
+        engine_finish(e, "another member has this node's address, see above");
+        break;
+    case LS_GATE_OUTDATED:
+        engine_old_release_leave(e, config->format);
+        break;
+    case LS_GATE_AWAIT_OTHER:
+        record_refusal(e, &plan);
+        break;
+    case LS_GATE_STAY_OUT:
+        record_refusal(e, &plan);
+        engine_recovery_log_plan(&plan);
+        j->declined = config->epoch_id;
+        j->declined_seqno = plan.position.seqno;
+        e->progress_us = e->now_us;
+        break;
+    case LS_GATE_LEAVE:
+        record_refusal(e, &plan);
         engine_recovery_log_plan(&plan);
         engine_finish(e, "commits that only this node has would be lost, see above");
+        break;
     }
     return false;
 }
 
-/* Another member with this node's address; NULL if there is none. */
-static const struct ls_member *find_double(const struct ls_engine *e, const struct ls_config *c)
+static bool ask_gate_to_receive(struct ls_engine *e, const struct ls_uuid *from,
+                                const struct engine_peer *p, const struct ls_msg *msg)
 {
-    const struct ls_member *me = ls_config_find(c, &e->identity.id);
+    struct scene s;
 
-    for (uint32_t i = 0; me != NULL && me->addr[0] != '\0' && i < c->count; i++) {
-        if (&c->members[i] != me && strcmp(c->members[i].addr, me->addr) == 0) {
-            return &c->members[i];
-        }
-    }
-    return NULL;
-}
-
-/* A donor would send this node's SST to that member. But it may be this node's former self, or each
- * node may have guessed the same local address, so the address is dialled. False: the admission is
- * ignored, and this node asks again or has left. */
-static bool has_own_address(struct ls_engine *e, const struct ls_config *config)
-{
-    const struct ls_member *m = e->welcomed || e->opt.no_data ? NULL : find_double(e, config);
-    struct joining *j = &e->joining;
-
-    if (m == NULL) {
-        return true;
-    }
-    const struct ls_uuid there = ls_net_find_node(e->net, m->addr);
-    if (ls_uuid_equal(&there, &m->id)) {
-        ls_error_log("Not joining the cluster: this node announces the address %s, where the "
-                     "member %s is running. If this machine is a clone of that one, give it its "
-                     "own wsrep_node_address and wsrep_node_name, and start it again",
-                     m->addr, m->name);
-        engine_finish(e, "another member has this node's address, see above");
-        return false;
-    }
-    if (ls_uuid_is_zero(&there) && j->own_dialled_us == 0) {
-        j->own_dialled_us = e->now_us;
-        ls_net_know(e->net, m->addr);
-    }
-    return !ls_uuid_is_zero(&there) || e->now_us - j->own_dialled_us >= OWN_DIAL_US;
+    describe(e, &s);
+    return ls_gate_may_receive(&s.gate, in_scene(e, &s, p), msg->type) &&
+           (msg->type != LS_MSG_WELCOME || e->left || accept_welcome(e, &s, from, msg));
 }
 
 bool engine_joining_may_receive(struct ls_engine *e, const struct ls_uuid *from,
                                 const struct ls_msg *msg)
 {
-    if (msg->type == LS_MSG_APPEND && is_foreign_leader(e, from)) {
-        return false;
-    }
-    if (msg->type != LS_MSG_WELCOME && msg->type != LS_MSG_EPOCH) {
-        return !engine_joining_ignores(e, from);
-    }
     struct engine_peer *p = engine_peers_find(e, from);
-    if (p == NULL || e->left) {
-        return true;
-    }
-    if (msg->type == LS_MSG_EPOCH) {
+
+    if (p != NULL && msg->type == LS_MSG_EPOCH) {
         p->announced_us = ls_uuid_is_zero(&p->group) ? e->now_us : p->announced_us;
         p->group = msg->u.epoch.group;
         p->epoch_id = msg->u.epoch.epoch_id;
         p->primary = msg->u.epoch.primary != 0;
-        return true;
     }
-    return !engine_joining_ignores(e, from) && engine_old_release_may_admit(e, from, msg) &&
-           has_own_address(e, msg->u.welcome.config) && may_be_replaced(e, msg);
+    const bool foreign = p == NULL || !ls_uuid_equal(&p->epoch_id, &e->identity.epoch_id);
+    return ls_gate_is_routine(e->open, foreign, msg->type) || ask_gate_to_receive(e, from, p, msg);
+}
+
+/* ---- rule 74 ---- */
+
+bool engine_joining_is_own_address(struct ls_engine *e, const struct engine_peer *p)
+{
+    struct scene s;
+
+    describe(e, &s);
+    return ls_start_peers_is_own_address(s.gate.rule, s.gate.now.config, in_scene(e, &s, p));
+}
+
+const struct engine_peer *engine_joining_rival(struct ls_engine *e)
+{
+    struct scene s;
+
+    describe(e, &s);
+    const struct ls_start_peer *rival = ls_start_peers_rival(s.gate.rule, &s.gate.now);
+    return rival != NULL ? &e->peers[rival - s.peers] : NULL;
+}
+
+void engine_joining_update_abstention(struct ls_engine *e)
+{
+    struct ls_event ev = {.type = LS_EV_ABSTAIN};
+
+    if (!e->open) {
+        struct scene s;
+
+        describe(e, &s);
+        ev.u.abstains = ls_start_peers_abstains(s.gate.rule, &s.gate.now);
+    }
+    if (ev.u.abstains != e->joining.abstains) {
+        e->joining.abstains = ev.u.abstains;
+        engine_step(e, &ev);
+    }
+}
+
+/* The connection to a frozen process, or to a machine without power, stays up for minutes. */
+static void note_silence(struct ls_engine *e)
+{
+    for (size_t i = 0; i < e->peer_count; i++) {
+        struct engine_peer *p = &e->peers[i];
+        struct ls_net_link link;
+
+        if (p->up && ls_net_get_link(e->net, &p->id, &link) &&
+            link.received_bytes != p->heard_bytes) {
+            p->heard_bytes = link.received_bytes;
+            p->heard_us = e->now_us;
+        }
+        p->silent = e->now_us - p->heard_us > SILENT_US;
+    }
 }
 
 /* ---- settling ---- */
@@ -346,6 +336,7 @@ void engine_joining_welcomed(struct ls_engine *e, const struct ls_config *config
                              uint64_t joined_index)
 {
     ls_start_peers_welcomed(&e->joining.rule, config, joined_index);
+    e->joining.declined = ls_uuid_zero;
     bool early = e->opt.params.commit_early != 0;
 
     /* The database is now proven, or marked for an SST, and the member id is final. */
@@ -371,17 +362,13 @@ static void note_times(struct ls_engine *e)
     j->open_us = e->open ? e->now_us : j->open_us;
 }
 
-/* A process that is primary without this component's admission must not keep out the member whose
- * id it has. */
 static void note_twins(struct ls_engine *e)
 {
-    for (size_t i = 0; i < e->peer_count; i++) {
-        const struct engine_peer *p = &e->peers[i];
-        const struct ls_member *m = ls_config_find(current_config(e), &p->id);
+    struct scene s;
 
-        ls_net_set_gives_way(e->net, &p->id,
-                             e->open && p->primary &&
-                                 (m == NULL || m->incarnation != p->incarnation));
+    describe(e, &s);
+    for (size_t i = 0; i < e->peer_count; i++) {
+        ls_net_set_gives_way(e->net, &e->peers[i].id, ls_gate_is_twin(&s.gate, &s.peers[i]));
     }
 }
 
@@ -394,7 +381,7 @@ static void settle(struct ls_engine *e)
     struct scene s;
 
     describe(e, &s);
-    if (ls_start_peers_update(&j->rule, &s.now)) {
+    if (ls_start_peers_update(&j->rule, &s.gate.now)) {
         e->config_dirty = true;
     }
     if (fell_back && !j->rule.falls_back) {
@@ -492,7 +479,9 @@ void engine_joining_tick(struct ls_engine *e)
         j->update_us = e->now_us + UPDATE_US;
         settle(e);
         note_twins(e);
+        note_silence(e);
     }
+    engine_joining_update_abstention(e);
     if (!e->left && e->now_us >= j->tell_us) {
         j->tell_us = e->now_us + TELL_US;
         tell_missing(e);

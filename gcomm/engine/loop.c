@@ -431,6 +431,7 @@ void engine_join(struct ls_engine *e, const struct ls_uuid *fetch_from)
     ev.u.join.need_state = e->need_state || in_ddl || (!e->plan.log_usable && !e->opt.no_data);
     ev.u.join.fetch_from = ev.u.join.need_state ? ls_uuid_zero : *fetch_from;
     ev.u.join.take_over = engine_bootstrap_takes_over(e);
+    engine_joining_update_abstention(e);
     engine_step(e, &ev);
 }
 

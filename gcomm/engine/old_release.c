@@ -54,21 +54,10 @@ bool engine_old_release_is_near(const struct ls_engine *e, char why[LS_ADVICE_SI
     return true;
 }
 
-bool engine_old_release_may_admit(struct ls_engine *e, const struct ls_uuid *from,
-                                  const struct ls_msg *welcome)
+void engine_old_release_leave(struct ls_engine *e, uint16_t format)
 {
-    const struct ls_config *config = welcome->u.welcome.config;
-
-    /* A leader of this release may have to reset a voter's log before it can raise the format. */
-    if (!ls_config_is_outdated(config) ||
-        ls_net_peer_version(e->net, from) == LS_WIRE_VERSION_MAX) {
-        return true;
-    }
-    if (!e->open && ls_config_find(config, &e->identity.id) != NULL) {
-        ls_error_log("Not joining the cluster: it has cluster format %u, and this release needs "
-                     "at least %u. This node's data is unchanged. " WAYS_OUT,
-                     config->format, LS_RECORD_FORMAT_LOWEST);
-        engine_finish(e, "the cluster format is too old, see above");
-    }
-    return false;
+    ls_error_log("Not joining the cluster: it has cluster format %u, and this release needs at "
+                 "least %u. This node's data is unchanged. " WAYS_OUT,
+                 format, LS_RECORD_FORMAT_LOWEST);
+    engine_finish(e, "the cluster format is too old, see above");
 }

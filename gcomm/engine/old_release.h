@@ -19,8 +19,7 @@ bool engine_old_release_is_outdated(const struct ls_engine *e);
  * names that node and both ways out. */
 bool engine_old_release_is_near(const struct ls_engine *e, char why[LS_ADVICE_SIZE]);
 
-/* Whether this WELCOME may be handled. If its format is outdated, this node leaves instead. */
-bool engine_old_release_may_admit(struct ls_engine *e, const struct ls_uuid *from,
-                                  const struct ls_msg *welcome);
+/* Leaves, because the cluster that has admitted this node has that outdated format. */
+void engine_old_release_leave(struct ls_engine *e, uint16_t format);
 
 #endif

@@ -106,35 +106,19 @@ static void on_peer_down(void *ctx, const struct ls_uuid *peer, bool unreachable
     engine_step(e, &ev);
 }
 
-/* The leader accepts a JOIN from a new node only once the allow list has passed its address; the
- * node repeats the request. Connections from before the primary component are unchecked, because
- * the server cannot be asked for the list until it is up. */
-static bool may_request_join(struct ls_engine *e, const struct ls_uuid *peer)
-{
-    struct ls_core_status st;
-
-    if (e->opt.allow == NULL) {
-        return true;
-    }
-    ls_core_get_status(e->core, &st);
-    return st.role != LS_ROLE_LEADER ||
-           (st.config != NULL && ls_config_find(st.config, peer) != NULL) ||
-           ls_net_is_vetted(e->net, peer);
-}
-
 static void on_message(void *ctx, const struct ls_uuid *peer, const struct ls_msg *msg)
 {
     struct ls_engine *e = ctx;
     struct ls_event ev = {.type = LS_EV_MESSAGE};
 
-    if (!engine_joining_may_receive(e, peer, msg) || !engine_trust_may_receive(e, msg) ||
-        (msg->type != LS_MSG_EPOCH && engine_restart_ignores(e, peer)) ||
-        (msg->type == LS_MSG_JOIN && !may_request_join(e, peer)) ||
-        !engine_disk_full_entries_fit(e, msg)) {
+    if (!engine_joining_may_receive(e, peer, msg) || !engine_disk_full_entries_fit(e, msg)) {
         return;
     }
     ev.u.message.from = *peer;
     ev.u.message.msg = msg;
+    /* The question starts a check, which a member's connection must be spared. */
+    ev.u.message.unvetted = msg->type == LS_MSG_JOIN && ls_core_needs_vetting(e->core, peer) &&
+                            !ls_net_is_vetted(e->net, peer);
     if (msg->type == LS_MSG_APPEND && (msg->flags & LS_APPEND_META_ONLY) != 0 &&
         msg->u.append.count > 0) {
         ev.u.message.payload_here = engine_submit_has_payload(e, &msg->u.append.entries[0]);
@@ -144,6 +128,9 @@ static void on_message(void *ctx, const struct ls_uuid *peer, const struct ls_ms
     e->message_verdicts = msg->type == LS_MSG_APPEND && (msg->flags & LS_APPEND_VERDICTS) != 0;
     engine_step(e, &ev);
     e->message_verdicts = false;
+    if (msg->type == LS_MSG_EPOCH) {
+        engine_joining_update_abstention(e);
+    }
 }
 
 static void on_arriving(void *ctx, const struct ls_uuid *peer, uint8_t type)
@@ -306,9 +293,9 @@ static void log_tiebreaker(const struct ls_engine *e)
     ls_core_get_status(e->core, &st);
     const struct ls_missing *t = ls_config_tiebreaker(st.config);
     if (t != NULL && !ls_uuid_equal(&t->id, &e->identity.id)) {
-        ls_info("Node %s failed earlier, and has kept its vote. If it still has its data "
+        ls_info("Node %s %s earlier, and has kept its vote. If it still has its data "
                 "directory, starting it can restore the quorum too",
-                t->name);
+                t->name, t->absence == LS_ABSENCE_STOPPED ? "was stopped" : "failed");
     }
 }
 
@@ -319,13 +306,22 @@ static void log_advice(const struct ls_engine *e, const struct line *missing,
     if (missing->len > 0) {
         log_tiebreaker(e);
     }
+    const char *own = e->opt.advertise != NULL ? e->opt.advertise : e->opt.listen_addr;
+    if (!ls_uuid_is_zero(&e->identity.stored_id) && e->opt.no_data) {
+        ls_info("This node is on another machine, and joins only a primary component that "
+                "wsrep_cluster_address leads to. If there is none, and the former machine is off, "
+                "restart it with the option node.moved_to=%s",
+                own);
+        return;
+    }
     if (!ls_uuid_is_zero(&e->identity.stored_id)) {
         ls_info(
             "This node is on another machine, and joins only a primary component that "
-            "wsrep_cluster_address leads to. If there is none, and the former machines are off, %s",
-            e->opt.no_data ? "start the database nodes first"
-                           : "run 'lockstepctl move' on each node that has moved. Or stop the node "
-                             "with the highest seqno, and run 'lockstepctl recover' there");
+            "wsrep_cluster_address leads to. If there is none, and the former machines are off, "
+            "run 'lockstepctl move' on each node that has moved, or restart it with "
+            "node.moved_to=%s in wsrep_provider_options. Or stop the node with the highest "
+            "seqno, and run 'lockstepctl recover' there. %s",
+            own, LS_ADVICE_MISSING_NODES);
         return;
     }
     if (engine_joining_is_wary(e) && !e->joining.rule.falls_back && missing->len > 0) {
@@ -340,29 +336,62 @@ static void log_advice(const struct ls_engine *e, const struct line *missing,
             ls_info(
                 "This node rejoins automatically when the missing nodes return. Only if they are "
                 "permanently down, run 'lockstepctl recover', or set pc.bootstrap=yes, on one "
-                "remaining node; transactions that only the missing nodes have will be lost");
+                "remaining node; transactions that only the missing nodes have will be lost. %s",
+                LS_ADVICE_MISSING_NODES);
         }
     } else if (e->plan.ahead.term != 0 && missing->len == 0) {
         ls_info("This node cannot be the recovery source: its database is ahead of its write-set "
                 "log. If all nodes with data report this, stop the one with the highest seqno "
-                "('lockstepctl position' shows it) and run 'lockstepctl recover' there");
+                "('lockstepctl position' shows it) and run 'lockstepctl recover' there. %s",
+                LS_ADVICE_MISSING_NODES);
     } else if (!e->plan.log_usable && e->plan.ahead.term == 0 && !e->opt.no_data) {
         ls_info("This node cannot be the recovery source: the position of its database is unknown "
                 "or does not fit its write-set log. If all nodes report this, restart them with "
                 "systemd or mariadbd-safe, which recover the position. If they still do, bootstrap "
-                "the node with the highest seqno");
+                "the node with the highest seqno. %s",
+                LS_ADVICE_MISSING_NODES);
     } else if (renewed->len > 0) {
         ls_info("These nodes returned as new members because their write-set log was lost or "
                 "corrupt: %s. If the nodes with an intact log have no quorum, stop the node with "
                 "the highest seqno and run 'lockstepctl recover' there; the other nodes then get "
-                "its data",
-                renewed->text);
+                "its data. %s",
+                renewed->text, LS_ADVICE_MISSING_NODES);
     } else if (missing->len > 0 && !e->opt.no_data) {
         ls_info("Start the missing nodes. Only if they are permanently down: stop the waiting node "
                 "with the highest seqno ('lockstepctl position' shows it) and run 'lockstepctl "
-                "recover' "
-                "there; transactions that only the missing nodes have will be lost");
+                "recover' there; transactions that only the missing nodes have will be lost. %s",
+                LS_ADVICE_MISSING_NODES);
     }
+}
+
+/* Describes another cluster that keeps this node waiting, with both ways out. False: there is none.
+ * A starting node asks a listed epoch of its own cluster, and rule 35 answers. */
+static bool describe_rival(struct ls_engine *e, const struct ls_config *config,
+                           char text[LS_WAITING_TEXT_SIZE])
+{
+    const struct engine_peer *p = engine_joining_rival(e);
+
+    if (p != NULL && ls_uuid_equal(&p->epoch_id, &e->joining.declined)) {
+        (void)snprintf(
+            text, LS_WAITING_TEXT_SIZE,
+            "this arbitrator stays out, because it has commits up to seqno %lld that "
+            "the cluster lacks. Read them with 'lockstepctl log --rows --unconfirmed "
+            "--from=%s'. To discard them, restart it with the option log.discard=%s:%lld",
+            (long long)e->joining.declined_seqno, e->opt.data_dir, LS_UUID_STR(&config->group),
+            (long long)e->joining.declined_seqno);
+        return true;
+    }
+    if (p == NULL || (ls_uuid_equal(&p->group, &config->group) && p->listed && !e->was_primary)) {
+        return false;
+    }
+    (void)snprintf(text, LS_WAITING_TEXT_SIZE,
+                   "%s at %s runs another cluster of this name (state UUID %s), so this node forms "
+                   "no second one. To go on with this node's data, stop that cluster. To replace "
+                   "them by that cluster's, %s",
+                   p->name, p->addr, LS_UUID_STR(&p->group),
+                   e->opt.no_data ? "restart the arbitrator with an empty directory"
+                                  : "run 'lockstepctl follow' here");
+    return true;
 }
 
 /* Describes an address that answers but yields no connection: it is not a Lockstep node, runs an
@@ -515,12 +544,14 @@ void engine_peers_log_waiting(struct ls_engine *e)
         }
     }
     obstacle_text(e, obstacle);
+    const bool rival = !e->isolated && (!st.superseded || !ls_uuid_is_zero(&e->joining.declined)) &&
+                       describe_rival(e, st.config, text);
     if (e->isolated) {
         describe_isolation(e, text);
-    } else if (st.superseded) {
+    } else if (st.superseded && !rival) {
         (void)snprintf(text, sizeof(text),
                        "another site has taken over, and this node waits to join it");
-    } else {
+    } else if (!rival) {
         describe_wait(e, &here, members, &missing, st.last.seqno, obstacle, text);
     }
     if (strcmp(text, e->stats.waiting_for) == 0 && e->now_us < e->wait_logged_us + LOG_AGAIN_US) {
@@ -531,7 +562,7 @@ void engine_peers_log_waiting(struct ls_engine *e)
     ls_mutex_lock(&e->mutex);
     memcpy(e->stats.waiting_for, text, sizeof(e->stats.waiting_for));
     ls_mutex_unlock(&e->mutex);
-    if (members > 0 && obstacle[0] == '\0' && !e->isolated && !st.superseded &&
+    if (members > 0 && obstacle[0] == '\0' && !e->isolated && !st.superseded && !rival &&
         !engine_restart_is_active(e)) {
         log_advice(e, &missing, &renewed);
     }

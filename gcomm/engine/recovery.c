@@ -19,6 +19,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <strings.h>
 
 /* What a start has found so far. */
 struct opening {
@@ -288,6 +289,26 @@ static bool starts_over(const struct ls_start_evidence *ev)
     return ev->position.seqno < 0 && (ev->bootstrap || ev->data.saved >= LS_SAVED_MISSING);
 }
 
+/* node.moved_to counts only at the address that it names, so that it may stay in the option file,
+ * and confirms no clone at another one. */
+static bool has_moved_here(const struct ls_engine *e, const char *moved_to)
+{
+    const char *own = e->opt.advertise != NULL ? e->opt.advertise : e->opt.listen_addr;
+    struct ls_address here, named;
+
+    if (moved_to == NULL || moved_to[0] == '\0' ||
+        e->identity.home.address == e->evidence.home.address) {
+        return false;
+    }
+    if (ls_address_parse_setting(own, 0, &here, NULL) == LS_OK &&
+        ls_address_parse_setting(moved_to, here.port, &named, NULL) == LS_OK &&
+        strcasecmp(here.host, named.host) == 0 && here.port == named.port) {
+        return true;
+    }
+    ls_info("node.moved_to has no effect: it names '%s', and this node is at %s", moved_to, own);
+    return false;
+}
+
 static enum ls_rc read_identity(struct ls_engine *e, struct opening *o, struct ls_error *err)
 {
     const char *database = e->opt.database_dir;
@@ -301,6 +322,7 @@ static enum ls_rc read_identity(struct ls_engine *e, struct opening *o, struct l
         rc = settle_aside(e, state, err);
     }
     o->found = e->identity;
+    e->evidence.moved_here = has_moved_here(e, o->state->moved_to);
     o->source.rebooted = strcmp(e->identity.boot_id, o->boot_id) != 0;
     o->source.beside_database = database == NULL || ls_file_is_same(database, e->opt.data_dir);
     e->evidence.home.file = rc == LS_OK ? ls_identity_file_id(e->identity_file) : 0;
@@ -388,7 +410,9 @@ enum ls_rc engine_recovery_open(struct ls_engine *e, const struct ls_engine_stat
         .arbitrator = e->opt.no_data != 0,
         .container = ls_machine_is_container(),
         .sync_majority = e->opt.params.sync_majority != 0,
+        .confirmed = state->confirmed,
         .permit = state->permit,
+        .given_up = state->given_up,
         .home = {.name = hash_text(e->opt.node_name),
                  .address = hash_text(e->opt.advertise) ^ hash_text(e->opt.listen_addr) << 1,
                  .peers = hash_text(state->cluster_address),

@@ -54,6 +54,9 @@ static struct ls_report own_report(struct ls_engine *e)
                           .version = LS_VERSION,
                           .disks = e->disk.measured};
 
+    if (!ls_uuid_is_zero(&e->joining.declined)) {
+        r.applied = e->joining.declined_seqno;
+    }
     if (e->lag.marks.current_us != 0) {
         r.has_lag = true;
         r.lag_us = e->now_us - e->lag.marks.current_us;
@@ -84,14 +87,15 @@ static bool is_shown(const struct ls_core_status *st, const struct ls_uuid *id)
     return ls_config_find(st->config, id) != NULL || ls_config_find(st->old, id) != NULL;
 }
 
-/* A node that has lost its log is no member, and knows none (rule 55). */
+/* A node that has lost its log is no member, and knows none (rule 55). Nor need an arbitrator that
+ * stays out know the nodes of the new epoch (rule 35). */
 static void send_statement(struct ls_engine *e, struct engine_peer *p, const struct ls_report *own)
 {
     struct ls_report sent = *own;
     bool has = !ls_uuid_is_zero(&e->restart.own.id);
 
     sent.restart = e->restart.own;
-    if (p->up && (has || p->has_own_statement)) {
+    if (p->up && (has || p->has_own_statement || !ls_uuid_is_zero(&e->joining.declined))) {
         ls_net_send_report(e->net, &p->id, &sent);
     }
     p->has_own_statement = has;
@@ -107,7 +111,10 @@ static void add_missing(const struct ls_engine *e, const struct ls_core_status *
         if (out->count < LS_MAX_MEMBERS && !is_shown(st, &p->id) &&
             ls_expected_find(st->config, &p->id) != NULL) {
             out->others[out->count++] = (struct ls_member_report){
-                .id = p->id, .round_trip_us = -1, .lag = -1, .report.disks = p->known.report.disks};
+                .id = p->id,
+                .round_trip_us = -1,
+                .lag = -1,
+                .report = {.applied = p->known.report.applied, .disks = p->known.report.disks}};
         }
     }
 }

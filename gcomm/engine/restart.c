@@ -209,18 +209,11 @@ bool engine_restart_is_active(const struct ls_engine *e)
     return !ls_uuid_is_zero(&e->restart.own.id) && e->restart.last.outcome != LS_RESTART_ELECTION;
 }
 
-/* The tiebreaker is in no roster (rule 71). With it, this node could resume the old epoch while the
- * source begins a new one. */
-bool engine_restart_ignores(const struct ls_engine *e, const struct ls_uuid *peer)
+bool engine_restart_has_source(const struct ls_engine *e)
 {
     const struct ls_uuid *choice = &e->restart.choice;
-    struct ls_core_status st;
 
-    if (ls_uuid_is_zero(choice) || ls_uuid_equal(choice, &e->identity.id)) {
-        return false;
-    }
-    ls_core_get_status(e->core, &st);
-    return ls_config_is_tiebreaker(st.config, peer) || ls_config_is_tiebreaker(st.old, peer);
+    return !ls_uuid_is_zero(choice) && !ls_uuid_equal(choice, &e->identity.id);
 }
 
 /* ---- the decision ---- */
@@ -258,8 +251,8 @@ static void log_wait(struct ls_engine *e, const struct ls_restart_decision *d, c
         ls_info("Too many nodes have lost their unsynced write-set log. The cluster restarts from "
                 "the most advanced member when all are back, but %s %s. If that does not change, "
                 "stop the node with the highest seqno and run 'lockstepctl recover' there; "
-                "transactions that only another node has will be lost",
-                name, reasons[d->outcome]);
+                "transactions that only another node has will be lost. %s",
+                name, reasons[d->outcome], LS_ADVICE_MISSING_NODES);
     }
 }
 

@@ -15,7 +15,7 @@ void engine_restart_config_changed(struct ls_engine *e);
 void engine_restart_tick(struct ls_engine *e);
 /* This node makes a statement, and logs for itself what it waits for. */
 bool engine_restart_is_active(const struct ls_engine *e);
-/* Whether this node must not hear the peer, because it has chosen another node as the source. */
-bool engine_restart_ignores(const struct ls_engine *e, const struct ls_uuid *peer);
+/* Whether this node has chosen another node as the source. */
+bool engine_restart_has_source(const struct ls_engine *e);
 
 #endif

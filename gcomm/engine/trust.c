@@ -139,11 +139,3 @@ void engine_trust_refused(void *ctx, const char *addr, const char *text)
         snprintf(t->refusal, sizeof(t->refusal), "%s", text);
     }
 }
-
-/* Nodes that were removed together may be a quorum of their last configuration. They are not told
- * the later epoch, which would keep them from electing a leader (rule 17). */
-bool engine_trust_may_receive(const struct ls_engine *e, const struct ls_msg *msg)
-{
-    return e->trust.refused_us == 0 ||
-           (msg->type != LS_MSG_VOTE_REQ && msg->type != LS_MSG_VOTE_RESP);
-}

@@ -14,6 +14,5 @@ const char *engine_trust_judge(void *ctx, const struct ls_uuid *peer, const stru
 void engine_trust_refused(void *ctx, const char *addr, const char *text);
 /* Ends the wait of a refused node at once, so that it forces no primary component. */
 void engine_trust_leave_if_refused(struct ls_engine *e);
-bool engine_trust_may_receive(const struct ls_engine *e, const struct ls_msg *msg);
 
 #endif

@@ -42,6 +42,7 @@ void ls_settings_fill_params(const struct ls_provider_settings *s, struct ls_cor
     params->commit_early = s->commit_early;
     params->early_window = LS_CORE_MAX_EARLY;
     params->writer_stall_us = s->writer_stall_us;
+    params->tiebreaker_wait_us = s->tiebreaker_wait_us;
     params->managed = s->managed;
     params->ack_all = s->ack_all;
     params->ignore_quorum = s->ignore_quorum;

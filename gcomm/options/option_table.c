@@ -186,6 +186,8 @@ const struct ls_option_def ls_provider_option_defs[] = {
     {"job.status", LS_OPT_STRING, TRIGGER, NULL, ANY},
     {"cluster.guarantees", LS_OPT_ENUM, QUIET, "full", ONE_OF("full|galera")},
     {"node.role", LS_OPT_ENUM, QUIET, "voter", ONE_OF("voter|replica")},
+    {"node.moved_to", LS_OPT_STRING, QUIET, "", ANY},
+    {"pc.tiebreaker_wait", LS_OPT_PERIOD, QUIET, "PT30S", RANGE(0, 86400)},
     {"node.site", LS_OPT_STRING, QUIET, "default", ANY},
     {"read.mode", LS_OPT_ENUM, QUIET, "auto", ONE_OF("auto|quorum|lease")},
     {"sst.transport", LS_OPT_ENUM, QUIET, "auto", ONE_OF("auto|group|script")},

@@ -716,6 +716,7 @@ void ls_provider_options_get(struct ls_provider_options *po, struct ls_provider_
     out->stateless = ls_options_get_bool(o, "gcs.stateless");
     out->replica = strcasecmp(ls_options_get_text(o, "node.role"), "replica") == 0;
     (void)ls_site_parse(ls_options_get_text(o, "node.site"), out->site);
+    copy_text(out->moved_to, sizeof(out->moved_to), o, "node.moved_to");
     out->compress = ls_options_get_bool(o, "socket.compression");
     read_log(po, out);
     out->log_sync_majority = strcasecmp(ls_options_get_text(o, "log.sync"), "majority") == 0;
@@ -746,6 +747,7 @@ void ls_provider_options_get(struct ls_provider_options *po, struct ls_provider_
     out->inactive_us = ls_options_get_period_us(o, "evs.inactive_timeout");
     out->keepalive_us = ls_options_get_period_us(o, "evs.keepalive_period");
     out->peer_timeout_us = ls_options_get_period_us(o, "gmcast.peer_timeout");
+    out->tiebreaker_wait_us = ls_options_get_period_us(o, "pc.tiebreaker_wait");
     out->wait_arbitrator = ls_options_get_bool(o, "cluster.wait_arbitrator");
     out->wait_prim = ls_options_get_bool(o, "pc.wait_prim");
     out->wait_prim_timeout_us = ls_options_get_period_us(o, "pc.wait_prim_timeout");

@@ -56,6 +56,7 @@ struct ls_provider_settings {
     bool stateless;
     bool replica;            /* node.role=replica */
     char site[LS_SITE_SIZE]; /* node.site, from ls_site_parse() */
+    char moved_to[LS_SETTING_ADDR_SIZE];
 
     int64_t gcache_size;
     bool gcache_size_given; /* by the user, at the start */
@@ -96,6 +97,7 @@ struct ls_provider_settings {
     int64_t inactive_us;
     int64_t keepalive_us;
     int64_t peer_timeout_us;
+    int64_t tiebreaker_wait_us;
     bool wait_arbitrator;
     bool wait_prim;
     int64_t wait_prim_timeout_us;

@@ -3,7 +3,8 @@
  * tools.
  *
  *   size
- *      8  seqno that the node has applied; -1: none
+ *      8  seqno that the node has applied; -1: none. An arbitrator has one only while it stays out
+ *         of the cluster: the last commit that it keeps (rule 35)
  *      4  mean time of a sync of its write-set log, in microseconds; 0: unknown
  *      2  its SQL port; 0: unknown
  *      2  its health port; 0: unknown

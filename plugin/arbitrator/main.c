@@ -175,6 +175,8 @@ static enum ls_rc join_cluster(struct arbitrator *a, struct ls_error *err)
     struct ls_engine_state state = {.position = {.seqno = LS_SEQNO_UNDEFINED},
                                     .data.saved =
                                         a->command.sst != NULL ? LS_SAVED_MISSING : LS_SAVED_OURS,
+                                    .permit = a->settings.log_discard,
+                                    .moved_to = a->settings.moved_to,
                                     .cluster_address = a->command.address};
     const char *peers[LS_URL_MAX_PEERS];
     enum ls_rc rc;

@@ -7,19 +7,19 @@ extern const struct ls_ctl_command ls_ctl_admin_login_command, ls_ctl_adopt_comm
     ls_ctl_backup_prune_command, ls_ctl_backup_run_command, ls_ctl_backup_setup_command,
     ls_ctl_backup_test_command, ls_ctl_conflicts_command, ls_ctl_diagnose_command,
     ls_ctl_discarded_command, ls_ctl_discarded_dismiss_command, ls_ctl_discarded_put_back_command,
-    ls_ctl_doctor_command, ls_ctl_drain_command, ls_ctl_haproxy_command, ls_ctl_init_command,
-    ls_ctl_invite_command, ls_ctl_join_command, ls_ctl_log_command, ls_ctl_log_export_command,
-    ls_ctl_log_show_command, ls_ctl_migrate_check_command, ls_ctl_migrate_fence_command,
-    ls_ctl_migrate_health_command, ls_ctl_migrate_switch_command, ls_ctl_migrate_unfence_command,
-    ls_ctl_migrate_verify_command, ls_ctl_move_command, ls_ctl_page_command,
-    ls_ctl_position_command, ls_ctl_recover_command, ls_ctl_recovery_position_command,
-    ls_ctl_remove_command, ls_ctl_repair_command, ls_ctl_restart_command, ls_ctl_restore_command,
-    ls_ctl_role_command, ls_ctl_scrub_command, ls_ctl_set_command, ls_ctl_standalone_command,
-    ls_ctl_status_command, ls_ctl_switchover_command, ls_ctl_test_server_command,
-    ls_ctl_tls_init_command, ls_ctl_tls_issue_command, ls_ctl_tls_renew_command,
-    ls_ctl_tls_replace_ca_command, ls_ctl_tls_status_command, ls_ctl_undo_command,
-    ls_ctl_undrain_command, ls_ctl_upgrade_format_command, ls_ctl_verify_command,
-    ls_ctl_wait_command;
+    ls_ctl_doctor_command, ls_ctl_drain_command, ls_ctl_follow_command, ls_ctl_haproxy_command,
+    ls_ctl_init_command, ls_ctl_invite_command, ls_ctl_join_command, ls_ctl_log_command,
+    ls_ctl_log_export_command, ls_ctl_log_show_command, ls_ctl_migrate_check_command,
+    ls_ctl_migrate_fence_command, ls_ctl_migrate_health_command, ls_ctl_migrate_switch_command,
+    ls_ctl_migrate_unfence_command, ls_ctl_migrate_verify_command, ls_ctl_move_command,
+    ls_ctl_page_command, ls_ctl_position_command, ls_ctl_recover_command,
+    ls_ctl_recovery_position_command, ls_ctl_remove_command, ls_ctl_repair_command,
+    ls_ctl_restart_command, ls_ctl_restore_command, ls_ctl_role_command, ls_ctl_scrub_command,
+    ls_ctl_set_command, ls_ctl_standalone_command, ls_ctl_status_command, ls_ctl_switchover_command,
+    ls_ctl_test_server_command, ls_ctl_tls_init_command, ls_ctl_tls_issue_command,
+    ls_ctl_tls_renew_command, ls_ctl_tls_replace_ca_command, ls_ctl_tls_status_command,
+    ls_ctl_undo_command, ls_ctl_undrain_command, ls_ctl_upgrade_format_command,
+    ls_ctl_verify_command, ls_ctl_wait_command;
 
 /* clang-format off */
 const struct ls_ctl_command *const ls_ctl_commands[] = {
@@ -52,6 +52,7 @@ const struct ls_ctl_command *const ls_ctl_commands[] = {
 
     &ls_ctl_position_command,
     &ls_ctl_recover_command,
+    &ls_ctl_follow_command,
     &ls_ctl_recovery_position_command,
     &ls_ctl_discarded_command,
     &ls_ctl_discarded_put_back_command,

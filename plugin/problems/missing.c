@@ -344,6 +344,14 @@ static void add_remembered(struct ls_problems *p, const struct ls_facts *f, cons
             p, "since the takeover by another site, this node no longer knows its state");
         return;
     }
+    if (json_is_integer(json_object_get(row, "keeps_commits"))) {
+        ls_problems_detail(p,
+                           "it stays out, because it has commits up to seqno %lld that the cluster "
+                           "lacks, and may have their only copy. 'lockstepctl status' on its "
+                           "machine says how to read them, and how to discard them",
+                           (long long)json_integer_value(json_object_get(row, "keeps_commits")));
+        return;
+    }
     if (ls_job_lists(f, LS_JOB_DEPARTED, LS_JOB_TO_REBUILD, ls_problems_field(row, "uuid"))) {
         ls_problems_detail(p, "the cluster was recovered without it. Rebuild it: move its data "
                               "directory aside before its server starts again. Or take it out "

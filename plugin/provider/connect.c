@@ -79,6 +79,22 @@ static void discard_unproven(void *ctx)
     (void)ls_joiner_discard_data(ctx);
 }
 
+/* An unreadable mark permits nothing. */
+static struct ls_gtid read_mark(const char *dir, enum ls_recovery_mark mark)
+{
+    struct ls_gtid position;
+
+    return ls_recovery_mark_read(dir, mark, &position, NULL) == LS_OK ? position
+                                                                      : (struct ls_gtid){};
+}
+
+static bool is_confirmed(const char *dir)
+{
+    const struct ls_gtid mark = read_mark(dir, LS_MARK_MOVED);
+
+    return !ls_uuid_is_zero(&mark.uuid);
+}
+
 static void fill_engine_options(struct ls_provider *p, const struct ls_provider_settings *s,
                                 const char *cluster_name, struct ls_engine_options *o)
 {
@@ -93,17 +109,10 @@ static void fill_engine_options(struct ls_provider *p, const struct ls_provider_
             o->data_dir = p->server.data_dir;
         }
     }
-    if (ls_recovery_mark_read(s->base_dir, LS_MARK_NO_ARBITRATOR, &o->arbitrator_gone_at, NULL) !=
-        LS_OK) {
-        o->arbitrator_gone_at.uuid = ls_uuid_zero; /* an unreadable mark permits nothing */
-    }
+    o->arbitrator_gone_at = read_mark(s->base_dir, LS_MARK_NO_ARBITRATOR);
     o->copy_needs_arbitrator = ls_recovery_mark_is_set(s->base_dir, LS_MARK_WITH_ARBITRATOR);
-    if (ls_recovery_mark_read(s->base_dir, LS_MARK_TAKE_OVER, &o->take_over_at, NULL) != LS_OK) {
-        o->take_over_at.uuid = ls_uuid_zero;
-    }
-    if (ls_recovery_mark_read(s->base_dir, LS_MARK_ALONE, &o->alone_at, NULL) != LS_OK) {
-        o->alone_at.uuid = ls_uuid_zero;
-    }
+    o->take_over_at = read_mark(s->base_dir, LS_MARK_TAKE_OVER);
+    o->alone_at = read_mark(s->base_dir, LS_MARK_ALONE);
     o->params.unwilling = p->root->unwilling;
     o->params.stalled = p->root->stalled;
     o->params.transparent = p->root->transparent_seed = ls_node_transparent_seed(p);
@@ -153,6 +162,9 @@ static struct ls_engine_state engine_state(struct ls_provider *p,
         .data = ls_start_position_evidence(p),
         .bootstrap = bootstrap,
         .permit = s->log_discard,
+        .given_up = read_mark(s->base_dir, LS_MARK_GIVEN_UP),
+        .confirmed = is_confirmed(s->base_dir),
+        .moved_to = s->moved_to,
         .cluster_address = address,
         .ask = ls_start_position_ask,
         .ask_ctx = p,
@@ -359,12 +371,34 @@ static enum ls_rc start_stream(struct ls_provider *p, const struct ls_cluster_ur
                               "cannot start a thread: check the limits on memory and processes");
 }
 
-static bool is_shutting_down(void *ctx)
+/* The wait for the first admission. */
+struct wait {
+    const char *dir;
+    const struct ls_start_evidence *evidence;
+    bool instructed;
+};
+
+/* A waiting server takes no SQL, and as a container's first process it cannot be restarted from
+ * within. So lockstepctl move and follow leave a mark, which ends the wait. */
+static bool has_ended(void *ctx)
 {
-    return ls_server_is_shutting_down();
+    struct wait *w = ctx;
+    const struct ls_gtid *known = &w->evidence->given_up;
+    const struct ls_gtid given_up = read_mark(w->dir, LS_MARK_GIVEN_UP);
+
+    if (ls_server_is_shutting_down()) {
+        return true;
+    }
+    w->instructed =
+        !w->evidence->bootstrap &&
+        ((!w->evidence->confirmed && is_confirmed(w->dir)) ||
+         (!ls_uuid_is_zero(&given_up.uuid) &&
+          (!ls_uuid_equal(&given_up.uuid, &known->uuid) || given_up.seqno != known->seqno)));
+    return w->instructed;
 }
 
-/* A log that was set aside is settled before the server can start an SST. */
+/* A log that was set aside is settled before the server can start an SST. LS_E_INTERRUPTED:
+ * an operator has left a mark, for which the start must be decided again. */
 static enum ls_rc wait_admitted(struct ls_provider *p, struct ls_provider_settings *s,
                                 struct ls_error *err)
 {
@@ -372,7 +406,11 @@ static enum ls_rc wait_admitted(struct ls_provider *p, struct ls_provider_settin
     bool aside = ls_engine_has_aside(e);
 
     s->wait_prim = s->wait_prim || aside;
-    enum ls_rc rc = ls_settings_wait_primary(s, e, is_shutting_down, p, err);
+    struct wait w = {.dir = s->base_dir, .evidence = ls_engine_evidence(e)};
+    enum ls_rc rc = ls_settings_wait_primary(s, e, has_ended, &w, err);
+    if (w.instructed) {
+        return LS_E_INTERRUPTED;
+    }
     if (rc != LS_OK || !aside) {
         return rc;
     }
@@ -414,28 +452,42 @@ static enum ls_rc connect_to(struct ls_provider *p, const char *cluster_name, co
     return rc == LS_OK ? wait_admitted(p, &s, err) : rc;
 }
 
+static void abandon(struct ls_provider *p)
+{
+    ls_connect_drop(p);
+    ls_mutex_lock(&p->lock);
+    ls_state_shift(p, LS_PHASE_ON_LEFT);
+    ls_mutex_unlock(&p->lock);
+    ls_queue_close(&p->queue);
+}
+
 wsrep_status_t ls_connect_open(wsrep_t *self, const char *cluster_name, const char *url,
                                const char *state_donor, wsrep_bool_t bootstrap)
 {
     struct ls_provider *p = ls_node_of(self);
     struct ls_error err = {};
     bool lists_none = false;
+    enum ls_rc rc = LS_E_INTERRUPTED;
 
-    if (!prepare_connect(p, state_donor)) {
-        ls_error_log("Cannot connect: the previous connection to the cluster has not ended yet. "
-                     "Wait for open transactions to end, and set wsrep_cluster_address again");
-        return WSREP_NODE_FAIL;
+    while (rc == LS_E_INTERRUPTED) {
+        if (!prepare_connect(p, state_donor)) {
+            ls_error_log(
+                "Cannot connect: the previous connection to the cluster has not ended yet. "
+                "Wait for open transactions to end, and set wsrep_cluster_address again");
+            return WSREP_NODE_FAIL;
+        }
+        rc = connect_to(p, cluster_name, url, bootstrap, &lists_none, &err);
+        if (rc == LS_E_INTERRUPTED) {
+            ls_info("lockstepctl has left an instruction for this node. Connecting again");
+            abandon(p);
+        }
     }
-    if (connect_to(p, cluster_name, url, bootstrap, &lists_none, &err) != LS_OK) {
+    if (rc != LS_OK) {
         ls_error_log("Failed to open channel '%s' at '%s': %s%s", cluster_name, url, err.text,
                      lists_none ? ". An empty wsrep_cluster_address asks for a bootstrap. To start "
                                   "normally, list the cluster's nodes there"
                                 : "");
-        ls_connect_drop(p);
-        ls_mutex_lock(&p->lock);
-        ls_state_shift(p, LS_PHASE_ON_LEFT);
-        ls_mutex_unlock(&p->lock);
-        ls_queue_close(&p->queue);
+        abandon(p);
         return WSREP_NODE_FAIL;
     }
     ls_mutex_lock(&p->lock);

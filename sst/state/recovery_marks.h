@@ -23,6 +23,10 @@
  * and revoked keys). lockstep-with-arbitrator.dat says that lockstepctl recover has promised to
  * wait for the arbitrator, which a copy would not.
  *
+ * lockstep-moved.dat says that this node is the member, and no copy (rule 16, identity).
+ * lockstep-given-up.dat holds the end of the log at which an operator has given this node's data up
+ * for those of a running cluster (rule 74, one cluster of a name).
+ *
  * lockstep-differs.dat holds the last DDL mismatch that puts this database in doubt (rule 33,
  * outcomes of DDL). lockstep-outnumbered.dat says that one of its definitions differs from the
  * majority's (rule 47, comparison of definitions), and lockstep-scrub.dat that the scrub has found
@@ -75,7 +79,9 @@ enum ls_recovery_mark {
     LS_MARK_OTHER_ENGINES,
     LS_MARK_SOURCE,
     LS_MARK_EVENTS,
-    LS_MARK_OWN_LINKS
+    LS_MARK_OWN_LINKS,
+    LS_MARK_MOVED,
+    LS_MARK_GIVEN_UP
 };
 
 /* Sets a mark to this position, durably. */

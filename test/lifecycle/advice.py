@@ -75,7 +75,7 @@ def rebuild_wrong_side(world: World, _host: Host, _: re.Match) -> bool:
     return any(rebuild_node(world, host) for host in world.mistaken if host.serves())
 
 
-@rule(r"stop this node, remove grastate.dat here and start it again")
+@rule(r"or remove grastate.dat while this node is stopped")
 def give_up_position(world: World, host: Host, _: re.Match) -> bool:
     if host not in world.mistaken:
         return False

@@ -143,8 +143,7 @@ void ls_hands_let_in(struct ls_world *w, struct ls_node *n)
     }
 }
 
-/* Its log has everything that was decided. */
-static bool knows_all(const struct ls_world *w, const struct ls_node *n)
+bool ls_hands_knows_all(const struct ls_world *w, const struct ls_node *n)
 {
     uint64_t last = w->oracle.order_count;
     const struct ls_disk_entry *e = ls_disk_find(&n->disk, last);
@@ -175,7 +174,7 @@ void ls_hands_lose_majority(struct ls_world *w)
     }
     for (int i = 0; i < w->count; i++) {
         struct ls_node *n = &w->nodes[(first + i) % w->count];
-        n->survives = kept < keep && !n->leaving && !ls_replicas_is(n) && knows_all(w, n);
+        n->survives = kept < keep && !n->leaving && !ls_replicas_is(n) && ls_hands_knows_all(w, n);
         kept += n->survives;
     }
     if (kept == 0) {

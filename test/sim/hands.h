@@ -18,5 +18,7 @@ void ls_hands_lose_database(struct ls_world *w);
 void ls_hands_lose_majority(struct ls_world *w);
 /* After a lost majority: when somebody comes to help; LS_SIM_NEVER when nobody need. */
 void ls_hands_help(struct ls_world *w);
+/* Its log has everything that was decided. */
+bool ls_hands_knows_all(const struct ls_world *w, const struct ls_node *n);
 
 #endif

@@ -14,6 +14,7 @@
 #include "test/sim/slow_reads.h"
 #include "test/sim/streams.h"
 #include "test/sim/text.h"
+#include "test/sim/trios.h"
 #include "test/sim/workload.h"
 #include "wsrep/base/assert.h"
 #include "wsrep/base/logger.h"
@@ -170,6 +171,9 @@ void ls_host_start(struct ls_node *n, bool bootstrap)
                    ls_disk_last(&n->disk).index, n->disk.db.valid ? "valid" : "none",
                    n->disk.db.seqno);
     n->params = n->options;
+    if (w->plant == LS_PLANT_HASTY_TIE) {
+        n->params.tiebreaker_wait_us = 0;
+    }
     n->params.may_differ = w->now < n->disk.differs_until && w->plant != LS_PLANT_TRUST_DIFFERING;
     ls_background_start(n);
     ls_disk_start(&n->disk, n->params.sync_majority);
@@ -252,7 +256,8 @@ void ls_host_stop(struct ls_node *n)
 
 void ls_host_leave(struct ls_node *n)
 {
-    struct ls_event ev = {.type = LS_EV_LEAVE};
+    struct ls_event ev = {.type = LS_EV_LEAVE,
+                          .u.inconsistent = n->world->plant == LS_PLANT_FORGET_STOPPED};
 
     if (n->running && !n->leaving) {
         n->leaving = true;
@@ -503,8 +508,10 @@ static void take_message(struct ls_node *n, struct ls_sim_msg *msg)
     ev.u.message.from = msg->from;
     ls_replicas_plant(n, &ev.u.message.from, m);
     ev.u.message.msg = m;
+    /* The allow list is a table, which the server reads only in a primary component. */
+    ev.u.message.unvetted = !n->srv.in_view;
     n->event_msg = msg;
-    if (ls_sites_may_receive(n, &msg->from, m)) {
+    if (ls_sites_may_receive(n, &msg->from, m) && !ls_trios_plant(n, &ev, m)) {
         ls_host_step(n, &ev);
     }
     n->event_msg = NULL;

@@ -53,6 +53,9 @@ static const char *const names[LS_PLANT__COUNT] = {
     [LS_PLANT_EARLY_LEASED] = "early-leased",
     [LS_PLANT_OUTRUN_LOG] = "outrun-log",
     [LS_PLANT_ANSWER_UNSYNCED] = "answer-unsynced",
+    [LS_PLANT_VET_TIEBREAKER] = "vet-tiebreaker",
+    [LS_PLANT_FORGET_STOPPED] = "forget-stopped",
+    [LS_PLANT_HASTY_TIE] = "hasty-tie",
 };
 
 const char *ls_plant_name(enum ls_plant p)

@@ -55,6 +55,9 @@ enum ls_plant {
     LS_PLANT_EARLY_LEASED,     /* an origin commits early beside a read lease */
     LS_PLANT_OUTRUN_LOG,       /* a database runs ahead of its log beside an arbitrator */
     LS_PLANT_ANSWER_UNSYNCED,  /* a client is answered before its own node's log is synced */
+    LS_PLANT_VET_TIEBREAKER,   /* the tiebreaker's JOIN waits for the allow list */
+    LS_PLANT_FORGET_STOPPED,   /* a node that stops gives its vote up */
+    LS_PLANT_HASTY_TIE,        /* starting nodes break a tie at once */
     LS_PLANT__COUNT
 };
 

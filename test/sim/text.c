@@ -222,13 +222,13 @@ static void put_msg(struct out *o, const struct ls_msg *m, bool in)
 static const char *event_name(uint8_t type)
 {
     static const char *const names[] = {
-        "?",       "TICK",     "BOOTSTRAP",    "JOIN",     "LEAVE",
-        "MESSAGE", "PEER_UP",  "PEER_DOWN",    "ARRIVING", "RESENT",
-        "SUBMIT",  "GIVE_UP",  "PAYLOAD_HELD", "LOG_HELD", "DELIVERED",
-        "APPLIED", "READ",     "PARAMS",       "REFORM",   "WEIGHT",
-        "EVICT",   "FLUSH",    "RAISE_FORMAT", "REACH",    "LOG_WRITTEN",
-        "FORGET",  "LOG_READ", "KEY",          "REMOVE",   "ROLE",
-        "PLAN"};
+        "?",       "TICK",        "BOOTSTRAP",    "JOIN",     "LEAVE",
+        "MESSAGE", "PEER_UP",     "PEER_DOWN",    "ARRIVING", "RESENT",
+        "SUBMIT",  "GIVE_UP",     "PAYLOAD_HELD", "LOG_HELD", "DELIVERED",
+        "APPLIED", "READ",        "PARAMS",       "REFORM",   "WEIGHT",
+        "EVICT",   "FLUSH",       "RAISE_FORMAT", "REACH",    "LOG_WRITTEN",
+        "FORGET",  "LOG_READ",    "KEY",          "REMOVE",   "ROLE",
+        "PLAN",    "SWITCH_SITE", "TAKE_OVER",    "ABSTAIN"};
     return type < sizeof(names) / sizeof(names[0]) ? names[type] : "?";
 }
 

@@ -8,7 +8,7 @@
 
 #define NODES 3
 #define STEP_US 100000
-#define LIMIT_US 60000000 /* the longest time-out, and some SSTs */
+#define LIMIT_US 90000000 /* the longest time-out, the wait for a missing member, and some SSTs */
 #define REFUSED_US 10000000
 
 /* `down` has a bit for each node that is not started meanwhile. */
@@ -98,6 +98,30 @@ static void fail(struct ls_node *n)
     }
 }
 
+static void stop(struct ls_node *n, unsigned down)
+{
+    struct ls_world *w = n->world;
+
+    ls_world_trace(w, n, "--- leaves");
+    ls_host_leave(n);
+    while (n->running && !w->oracle.failed) {
+        n->start_at = LS_SIM_NEVER;
+        run_for(w, down, 1000);
+    }
+}
+
+/* The other nodes go on until their logs no longer reach back to this one's, if they purge. */
+static void fall_behind(struct ls_node *n, const struct ls_node *survivor)
+{
+    struct ls_world *w = n->world;
+
+    for (int64_t end = w->now + LIMIT_US / 3;
+         w->now < end && !w->oracle.failed &&
+         ls_disk_base(&survivor->disk).index <= ls_disk_last(&n->disk).index;) {
+        run_for(w, bit(n), STEP_US);
+    }
+}
+
 /* It stays cut off from the node that has failed since. */
 static void bring_back(struct ls_node *n, const struct ls_node *survivor)
 {
@@ -116,12 +140,7 @@ static bool stop_and_start(struct ls_node *n, const struct ls_node *failed)
     struct ls_world *w = n->world;
     struct ls_core_status st;
 
-    ls_world_trace(w, n, "--- leaves");
-    ls_host_leave(n);
-    while (n->running && !w->oracle.failed) {
-        n->start_at = LS_SIM_NEVER;
-        run_for(w, bit(failed), 1000);
-    }
+    stop(n, bit(failed));
     run_for(w, bit(failed) | bit(n), STEP_US);
     ls_core_get_status(third(n, failed)->core, &st);
     /* This network may lose the last acknowledgement of a process that ends. */
@@ -154,6 +173,56 @@ static void return_empty(struct ls_node *n, const struct ls_node *second)
     }
 }
 
+/* Whether the last configuration that this node's log has makes `first` the tiebreaker. */
+static bool needs_tiebreaker(const struct ls_node *n, const struct ls_node *first)
+{
+    struct ls_core_status st;
+
+    if (!n->running) {
+        return false;
+    }
+    ls_core_get_status(n->core, &st);
+    return ls_config_is_tiebreaker(st.old, &first->disk.id) &&
+           ls_config_is_tiebreaker(st.config, &first->disk.id);
+}
+
+/* An operator forces the survivor, which commits and is rebooted. The other two start before it,
+ * but by less than they wait, so they must not serve without those commits. */
+static void force_and_reboot(struct ls_node *first, struct ls_node *second)
+{
+    struct ls_world *w = first->world;
+    struct ls_node *survivor = third(first, second);
+    struct ls_event force = {.type = LS_EV_FORCE_PRIMARY};
+    const unsigned both = bit(first) | bit(second);
+
+    ls_host_crash(first, false);
+    ls_host_crash(second, false);
+    cut_off(first, false);
+    run_for(w, both, 2 * survivor->params.suspect_us);
+    if (!survivor->running || !ls_hands_knows_all(w, survivor)) {
+        return; /* the operator would lose commits */
+    }
+    ls_world_trace(w, survivor, "--- is forced");
+    ls_host_step(survivor, &force);
+    const uint64_t before = w->oracle.order_count;
+    for (int64_t end = w->now + LIMIT_US; w->oracle.acked_index <= before && !w->oracle.failed;) {
+        if (w->now >= end) {
+            ls_oracle_fail(&w->oracle, "trio: node %d does not serve after it was forced",
+                           survivor->slot);
+        }
+        run_for(w, both, STEP_US);
+    }
+    ls_host_crash(survivor, false);
+    second->start_at = w->now;
+    run_for(w, bit(first) | bit(survivor), ls_world_between(w, 0, 40000000));
+    first->start_at = w->now;
+    for (int64_t end = w->now + ls_world_between(w, 0, w->params.tiebreaker_wait_us * 9 / 10);
+         w->now < end && !w->oracle.failed;) {
+        run_for(w, bit(survivor), STEP_US);
+    }
+    survivor->start_at = w->now;
+}
+
 static bool is_well_and_equal(const struct ls_world *w)
 {
     bool equal = ls_hands_all_well(w);
@@ -178,8 +247,15 @@ static struct ls_node *take_turn(struct ls_node *first)
         }
     }
     run_for(w, bit(first), ls_world_between(w, 0, ls_world_chance(w, 0.3) ? 20000000 : 2000000));
+    if (ls_world_chance(w, 0.3)) {
+        fall_behind(first, survivor);
+    }
     if (!survivor->arbiter && w->config.count < NODES && ls_world_chance(w, 0.2) &&
         !stop_and_start(second, first)) {
+        return NULL;
+    }
+    if (!survivor->arbiter && needs_tiebreaker(second, first) && ls_world_chance(w, 0.15)) {
+        force_and_reboot(first, second);
         return NULL;
     }
     fail(second);
@@ -215,9 +291,26 @@ void ls_trios_run(struct ls_world *w)
     for (int i = 0; i < NODES; i++) {
         w->nodes[i].next_submit = w->now;
     }
-    fail(away);
+    if (ls_world_chance(w, 0.4)) {
+        stop(away, 0);
+    } else {
+        fail(away);
+    }
     away = await_service(away, NULL) ? away : NULL;
     for (int64_t turns = ls_world_between(w, 1, 3); turns > 0 && away != NULL; turns--) {
         away = take_turn(away);
     }
+}
+
+/* As a host would that knows only the members. */
+bool ls_trios_plant(const struct ls_node *n, const struct ls_event *ev, const struct ls_msg *m)
+{
+    struct ls_core_status st;
+
+    if (n->world->plant != LS_PLANT_VET_TIEBREAKER || m->type != LS_MSG_JOIN) {
+        return false;
+    }
+    ls_core_get_status(n->core, &st);
+    return ev->u.message.unvetted && st.role == LS_ROLE_LEADER &&
+           ls_config_find(st.config, &ev->u.message.from) == NULL;
 }

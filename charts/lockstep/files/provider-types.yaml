@@ -102,6 +102,7 @@ log.key_file: {"type": "text"}
 log.key_reload: {"type": "boolean"}
 log.retention: {"type": "period", "min": 0, "max": 315360000}
 log.sync: {"type": "choice", "of": ["majority", "none"]}
+node.moved_to: {"type": "text"}
 node.role: {"type": "choice", "of": ["voter", "replica"]}
 node.site: {"type": "text"}
 pc.announce_timeout: {"type": "period"}
@@ -112,6 +113,7 @@ pc.ignore_sb: {"type": "boolean"}
 pc.linger: {"type": "period"}
 pc.npvo: {"type": "boolean"}
 pc.recovery: {"type": "boolean"}
+pc.tiebreaker_wait: {"type": "period", "min": 0, "max": 86400}
 pc.version: {"type": "any"}
 pc.wait_prim: {"type": "boolean"}
 pc.wait_prim_timeout: {"type": "period"}

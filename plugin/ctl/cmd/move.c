@@ -2,9 +2,12 @@
  *
  * At a new address a node cannot tell itself from a copy, and joins only where its list leads (rule
  * 34). The operator says here that it is the member, so the addresses in its log go into the list,
- * and it votes on another machine too (rule 16). Every step can be repeated. */
+ * and it votes on another machine too (rule 16). Every step can be repeated.
+ *
+ * Where the operator keeps the settings, as in a container, it only confirms that. */
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/cluster/cluster.h"
+#include "plugin/ctl/cluster/login.h"
 #include "plugin/ctl/host/address_options.h"
 #include "plugin/ctl/host/arbitrator.h"
 #include "plugin/ctl/host/node_files.h"
@@ -13,6 +16,8 @@
 #include "plugin/ctl/host/service.h"
 #include "plugin/ctl/host/tls_files.h"
 #include "plugin/ctl/os/pinned.h"
+
+#include "wsrep/os/file.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -165,7 +170,7 @@ static enum ls_rc carry_out(struct ls_ctl_node *n, const struct ls_setup_ca *ca,
 
     LS_TRY(ls_local_server_stop(err));
     LS_TRY(collect_peers(old, &m->address, &peers, err));
-    LS_TRY(ls_ctl_confirm_machine(datadir, err));
+    LS_TRY(ls_ctl_leave_mark(datadir, LS_MARK_MOVED, err));
     LS_TRY(reissue(ca, old->host, m->address.host, err));
     LS_TRY(ls_setup_settings_move(&m->address, peers.text, err));
     return ls_local_server_start(n, err);
@@ -233,30 +238,78 @@ static enum ls_ctl_exit move(struct ls_ctl_node *n, const struct ls_setup_ca *ca
     return code;
 }
 
-static enum ls_ctl_exit check(struct ls_setup_settings *s, struct ls_setup_ca *ca)
+/* ---- a node that neither init nor join has set up ---- */
+
+/* A server that waits in its start finds the mark, so nothing is stopped or started. */
+static enum ls_ctl_exit confirm(struct ls_ctl_node *n, const char *datadir, const json_t *position)
 {
-    enum ls_ctl_exit code = ls_setup_begin();
-    struct ls_address peer;
+    const char *name = ls_ctl_json_get(position, "node");
+    const bool takes_sql = ls_ctl_connect(n) || ls_ctl_login_refused(n);
+    enum ls_ctl_exit code = LS_CTL_OK;
     struct ls_error err;
 
-    for (size_t i = 0; i < given_peers.count && code == LS_CTL_OK; i++) {
-        code = parse("peer", given_peers.items[i], LS_SETUP_PORT, &peer);
+    if (ls_ctl_has_status(n) && ls_ctl_has_quorum(n)) {
+        ls_ctl_say(LS_CTL_GOOD, "%s is in a primary component. Nothing was changed.", name);
+        json_auto_t *result = json_pack("{s:s, s:b}", "name", name, "changed", false);
+        ls_ctl_print_json(result);
+        return LS_CTL_OK;
     }
-    if (code != LS_CTL_OK) {
+    if (ls_ctl_login_refused(n)) {
+        return ls_ctl_fail(LS_CTL_FAILED, "%s", n->error);
+    }
+    ls_ctl_say(LS_CTL_PLAIN,
+               "Plan: mark %s as the files of %s itself, which keeps its vote here. Its settings "
+               "stay as they are.",
+               datadir, name);
+    if (!ls_ctl_confirm(&code, "Is this machine %s itself, and no copy of it?", name)) {
         return code;
     }
-    if (ls_setup_settings_read(s, &err) != LS_OK) {
-        return ls_ctl_fail(LS_CTL_FAILED, "%s", err.text);
+    if (ls_ctl_leave_mark(datadir, LS_MARK_MOVED, &err) != LS_OK) {
+        return ls_ctl_fail(LS_CTL_FAILED, "Cannot confirm the move: %s", err.text);
     }
-    if (!s->exists && ls_setup_is_arbitrator()) {
-        return ls_ctl_fail(LS_CTL_REFUSED, "An arbitrator needs no move: restart it");
-    }
-    if (!s->exists || s->bootstraps) {
+    ls_ctl_say(LS_CTL_GOOD, "The move of %s is confirmed. %s, and check 'lockstepctl status'.",
+               name,
+               takes_sql                               ? "Restart its server"
+               : ls_ctl_json_true(position, "running") ? "Do the same on each node that has moved"
+                                                       : "Start its server");
+    json_auto_t *result = json_pack("{s:s, s:b}", "name", name, "changed", true);
+    ls_ctl_print_json(result);
+    return LS_CTL_OK;
+}
+
+static enum ls_ctl_exit only_confirm(void)
+{
+    LS_AUTO_NODE struct ls_ctl_node *n = ls_ctl_first_node();
+    LS_AUTO char *datadir = ls_ctl_default_datadir();
+    struct ls_error err;
+
+    if (ls_setup_options.address != NULL || given_peers.count > 0) {
         return ls_ctl_fail(LS_CTL_REFUSED,
                            "Neither 'init' nor 'join' has set this machine up, and nothing was "
-                           "changed. In its option file, set wsrep_node_address and add another "
-                           "node to wsrep_cluster_address. Then restart the server");
+                           "changed. Set wsrep_node_address and wsrep_cluster_address yourself, "
+                           "and repeat the command without --address and --peer");
     }
+    LS_TRY(ls_local_server_need_local(n));
+    json_auto_t *position = ls_ctl_position_read(datadir, &err);
+    if (position == NULL && ls_file_exists(datadir)) {
+        return ls_ctl_fail(LS_CTL_FAILED, "Cannot read the position: %s", err.text);
+    }
+    if (!json_is_object(json_object_get(position, "log"))) {
+        return ls_ctl_fail(LS_CTL_REFUSED,
+                           "%s has no member's write-set log, so there is no move to confirm. If "
+                           "the data are elsewhere, give the server's --defaults-file",
+                           datadir);
+    }
+    return confirm(n, datadir, position);
+}
+
+/* ---- the command ---- */
+
+static enum ls_ctl_exit check(struct ls_setup_ca *ca)
+{
+    struct ls_error err;
+
+    LS_TRY(ls_setup_begin());
     if (ls_setup_ca_open(LS_SETUP_NODE_TLS_DIR, ca, &err) != LS_OK) {
         return ls_ctl_fail(LS_CTL_FAILED, "Cannot issue a certificate, and nothing was changed: %s",
                            err.text);
@@ -268,7 +321,26 @@ static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
 {
     struct ls_setup_settings s = {};
     LS_AUTO_BY(ls_setup_ca_free) struct ls_setup_ca ca = {};
-    enum ls_ctl_exit code = check(&s, &ca);
+    struct ls_address peer;
+    struct ls_error err;
+
+    for (size_t i = 0; i < given_peers.count; i++) {
+        LS_TRY(parse("peer", given_peers.items[i], LS_SETUP_PORT, &peer));
+    }
+    if (ls_supervisor_is_container()) {
+        return only_confirm();
+    }
+    if (ls_setup_settings_read(&s, &err) != LS_OK) {
+        return ls_ctl_fail(LS_CTL_FAILED, "%s", err.text);
+    }
+    if (!s.exists && ls_setup_is_arbitrator()) {
+        return ls_ctl_fail(LS_CTL_REFUSED, "An arbitrator needs no move: restart it. If it then "
+                                           "waits, its log names the option to set");
+    }
+    if (!s.exists || s.bootstraps) {
+        return only_confirm();
+    }
+    enum ls_ctl_exit code = check(&ca);
     struct ls_setup_member m = s.member;
 
     code = code != LS_CTL_OK ? code : choose_address(&m);
@@ -291,6 +363,9 @@ const struct ls_ctl_command ls_ctl_move_command = {
         "the other nodes' addresses to `62-lockstep-node.cnf`, starts the server, and "
         "returns when it is `Synced`. The node keeps its data and its vote, and the "
         "other nodes stay as they are. Run it as root, and again after an interruption.\n\n"
+        "In a container, or where neither `init` nor `join` has set the machine up, it changes no "
+        "setting, and only confirms that the node is no copy. A server that waits for its cluster "
+        "then gets its vote back without a restart.\n\n"
         "Never run it on a copy of a node, which would then take that node's place.",
     .options = options,
     .flags = LS_CTL_CONNECTS | LS_CTL_CHANGES,

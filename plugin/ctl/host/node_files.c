@@ -14,6 +14,7 @@
 #include "plugin/ctl/cli/option_file.h"
 #include "plugin/ctl/cli/server_paths.h"
 #include "plugin/ctl/cli/text.h"
+#include "plugin/ctl/os/admin.h"
 #include "sst/state/grastate.h"
 #include "sst/state/kept.h"
 #include "sst/state/recovery_marks.h"
@@ -429,24 +430,24 @@ json_t *ls_ctl_position_read(const char *datadir, struct ls_error *err)
     return position;
 }
 
-enum ls_rc ls_ctl_confirm_machine(const char *datadir, struct ls_error *err)
+enum ls_rc ls_ctl_leave_mark(const char *datadir, enum ls_recovery_mark mark, struct ls_error *err)
 {
-    LS_AUTO char *dir = ls_ctl_log_dir(datadir);
-    struct ls_identity_file *file = NULL;
-    struct ls_identity identity;
-    enum ls_rc state;
+    LS_AUTO char *dir = ls_ctl_state_dir(datadir);
+    json_auto_t *position = ls_ctl_position_read(datadir, err);
 
-    if (!ls_identity_is_in(dir)) {
+    if (position == NULL) {
+        return err->code;
+    }
+    const json_t *log = json_object_get(position, "log");
+    const bool has_log = json_is_object(log);
+    struct ls_gtid end = {.seqno = ls_ctl_json_number(has_log ? log : position, "seqno", -1)};
+    if (!ls_uuid_parse(has_log ? ls_ctl_json_get(log, "uuid")
+                               : ls_ctl_json_get(position, "cluster_uuid"),
+                       &end.uuid)) {
         return LS_OK;
     }
-    enum ls_rc rc = ls_identity_open(dir, &file, &identity, &state, err);
-    if (rc != LS_OK) {
-        return rc;
-    }
-    if (state == LS_OK && identity.home.hardware != 0) {
-        identity.home.hardware = 0;
-        rc = ls_identity_write(file, &identity, err);
-    }
-    ls_identity_close(file);
+    enum ls_rc rc = ls_service_act_as_owner(dir, err);
+    rc = rc != LS_OK ? rc : ls_recovery_mark_set(dir, mark, &end, err);
+    ls_service_act_as_self();
     return rc;
 }

@@ -2,6 +2,7 @@
 #ifndef LS_CTL_HOST_NODE_FILES_H
 #define LS_CTL_HOST_NODE_FILES_H
 
+#include "sst/state/recovery_marks.h"
 #include "wsrep/base/error.h"
 
 #include <jansson.h>
@@ -19,7 +20,8 @@ char *ls_ctl_log_key_file(const char *datadir);
  * files supply gcache.dir and log.key_file. */
 json_t *ls_ctl_position_read(const char *datadir, struct ls_error *err);
 
-/* The one change: the stopped node is the member, on whatever machine it now runs (rule 16). */
-enum ls_rc ls_ctl_confirm_machine(const char *datadir, struct ls_error *err);
+/* The one change: sets a mark to the node's position. A server that waits in its start finds it.
+ * Files that name no cluster get none. */
+enum ls_rc ls_ctl_leave_mark(const char *datadir, enum ls_recovery_mark mark, struct ls_error *err);
 
 #endif

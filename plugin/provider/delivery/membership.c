@@ -74,9 +74,9 @@ static void end_streams(struct ls_provider *p, const struct ls_entry *e, const s
 /* Marks that stayed would hide this component's commits in the next outage. */
 static void clear_outage_marks(struct ls_provider *p)
 {
-    static const enum ls_recovery_mark marks[] = {LS_MARK_NO_QUORUM, LS_MARK_NO_ARBITRATOR,
-                                                  LS_MARK_WITH_ARBITRATOR, LS_MARK_ALONE,
-                                                  LS_MARK_TAKE_OVER};
+    static const enum ls_recovery_mark marks[] = {
+        LS_MARK_NO_QUORUM, LS_MARK_NO_ARBITRATOR, LS_MARK_WITH_ARBITRATOR, LS_MARK_ALONE,
+        LS_MARK_TAKE_OVER, LS_MARK_MOVED,         LS_MARK_GIVEN_UP};
     const char *dir = ls_saved_state_dir(p->data.saved);
     struct ls_error err = {};
 

@@ -343,6 +343,9 @@ void ls_members_add_missing_rows(const struct ls_members *all, struct ls_status_
         if (k != NULL) {
             ls_disk_rows_set(row, &k->report.disks);
         }
+        if (k != NULL && m->no_data && k->report.applied > 0) {
+            ls_rows_set_number(row, "keeps_commits", k->report.applied);
+        }
         ls_rows_add(rows, row);
     }
 }

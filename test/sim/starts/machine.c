@@ -96,7 +96,10 @@ static void decide(struct machine *m, bool bootstrap)
     *ev = (struct ls_start_evidence){
         .bootstrap = bootstrap,
         .sync_majority = true,
+        .confirmed = m->confirmed,
+        .moved_here = m->moved_here && v->home.address != (uint64_t)m->address + 1,
         .permit = m->permit,
+        .given_up = m->given_up,
         .home = {machine_name_hash(m), (uint64_t)m->address + 1, v->inode,
                  (uint64_t)m->list << 2 | (m->site == 0 ? 1u : 2u),
                  m->world->plant == PLANT_FORGET_MACHINE ? 0 : hardware,
@@ -240,9 +243,11 @@ static bool objects(struct machine *m, struct machine *peer)
         !(machine_dials(m, peer) || machine_dials(peer, m))) {
         return false;
     }
-    return m->plan.new_history ||
-           (ls_uuid_equal(&process_config(peer)->group, &m->plan.position.uuid) &&
-            (peer->open || process_has_newer_log(peer, m)));
+    if (m->plan.new_history ||
+        !ls_uuid_equal(&process_config(peer)->group, &m->plan.position.uuid)) {
+        return m->plan.new_history || (peer->open && machine_dials(m, peer));
+    }
+    return peer->open || process_has_newer_log(peer, m);
 }
 
 static bool passes_probe(struct machine *m)
@@ -280,12 +285,14 @@ void machine_start(struct machine *m, bool bootstrap)
     }
     m->welcomed = m->open = m->reported = m->paused = m->ends = m->has_data = false;
     m->delivered = m->commit = 0;
+    m->abstains = false;
     m->started_us = m->open_us = m->world->now_us;
     ls_start_peers_init(&m->rule, &m->ev, &m->plan, &m->v.disk.id, process_config(m));
     if (bootstrap && !passes_probe(m)) {
         process_kill(m);
         return;
     }
+    machine_update_abstention(m);
     join.u.join.need_state = !m->plan.log_usable;
     process_step(m, bootstrap ? bootstrap_event(m) : join);
 }
@@ -350,35 +357,48 @@ static struct ls_start_scene scene_of(const struct machine *m)
                                    .waiting_us = m->world->now_us - m->open_us};
 }
 
-bool machine_may_ask(struct machine *m, const struct machine *to)
+static struct ls_gate gate_of(struct machine *m)
 {
-    const struct ls_start_scene now = scene_of(m);
+    struct ls_gate g = {.rule = &m->rule, .now = scene_of(m), .bootstraps = m->ev.bootstrap};
 
-    return m->world->plant == PLANT_JOIN_ANYONE ||
-           ls_start_peers_may_ask(&m->rule, &now, &m->peers[to->address]);
+    ls_core_get_status(m->core, &g.core);
+    for (int i = 0; i < MACHINES; i++) {
+        m->peers[i].known_us = m->world->now_us - m->announced_us[i];
+    }
+    return g;
 }
 
-static bool machine_leads_to(struct machine *m, const struct machine *to)
+void machine_update_abstention(struct machine *m)
 {
-    const struct ls_start_scene now = scene_of(m);
+    bool abstains = !m->open && m->world->plant != PLANT_IGNORE_RIVAL;
 
-    return m->world->plant == PLANT_JOIN_ANYONE ||
-           ls_start_peers_leads_to(&m->rule, &now, &m->peers[to->address]);
+    if (abstains) {
+        const struct ls_gate g = gate_of(m);
+
+        abstains = ls_start_peers_abstains(g.rule, &g.now);
+    }
+    if (abstains != m->abstains) {
+        m->abstains = abstains;
+        process_step(m, (struct ls_event){.type = LS_EV_ABSTAIN, .u.abstains = abstains});
+    }
 }
 
-bool machine_ignores(struct machine *m, const struct machine *peer)
+bool machine_may_send(struct machine *m, const struct machine *to, uint8_t type)
 {
-    return ls_start_peers_is_wary(&m->rule) && !machine_leads_to(m, peer);
+    if (m->world->plant == PLANT_JOIN_ANYONE || ls_gate_is_routine(m->open, false, type)) {
+        return true;
+    }
+    const struct ls_gate g = gate_of(m);
+    return ls_gate_may_send(&g, &m->peers[to->address], type);
 }
 
 /* As ls_evidence_committed(): without a certification result, the database shows a commit. */
-static int64_t last_committed(const struct machine *m)
+static int64_t last_committed(void *ctx, int64_t shown)
 {
-    const int64_t shown = m->plan.log_usable && !m->welcomed ? m->plan.position.seqno : -1;
+    const struct ls_disk *d = ctx;
     const struct ls_disk_entry *e;
 
-    for (uint64_t i = ls_disk_last(&m->v.disk).index; (e = ls_disk_find(&m->v.disk, i)) != NULL;
-         i--) {
+    for (uint64_t i = ls_disk_last(d).index; (e = ls_disk_find(d, i)) != NULL; i--) {
         if (e->e.type == LS_ENTRY_WRITESET &&
             (e->e.verdict == LS_VERDICT_PASS || e->e.seqno <= shown)) {
             return e->e.seqno;
@@ -387,51 +407,61 @@ static int64_t last_committed(const struct machine *m)
     return LS_SEQNO_UNDEFINED;
 }
 
-static bool may_be_replaced(struct machine *m, const struct ls_msg *msg)
+static bool accepts_welcome(struct machine *m, const struct ls_gate *g, const struct ls_msg *msg)
 {
-    const struct ls_config *c = msg->u.welcome.config;
-    const struct ls_start_answer answer = {
-        .joined = {c->group, msg->u.welcome.joined_pos.seqno},
-        .epoch_id = c->epoch_id,
-        .diverged = (msg->flags & LS_WELCOME_DIVERGED) != 0 &&
-                    ls_uuid_equal(&c->group, &process_config(m)->group),
-        .lineage = (msg->flags & LS_WELCOME_LINEAGE) != 0 ? msg->u.welcome.lineage : 0,
-        .lacks_commit = (msg->flags & LS_WELCOME_LACKS_COMMIT) != 0,
-    };
+    const int64_t base = ls_disk_base(&m->v.disk).seqno;
+    const int64_t joined = msg->u.welcome.joined_pos.seqno;
+    const struct ls_gate_welcome welcome = {.msg = msg,
+                                            .ev = &m->ev,
+                                            .plan = &m->plan,
+                                            .incarnation = m->v.disk.incarnation,
+                                            .guarded = m->world->plant != PLANT_NEVER_REFUSE,
+                                            .at_own_address = m->v.disk.id,
+                                            .base_seqno = base,
+                                            .recent_base = base,
+                                            .committed = last_committed,
+                                            .ctx = &m->v.disk};
     struct ls_start_plan plan;
+    const enum ls_gate_verdict verdict = ls_gate_judge(g, &welcome, &plan);
 
-    ls_start_welcomed(&m->ev, &answer, last_committed(m),
-                      ls_start_is_by_view(&m->plan, &answer) && !m->welcomed, &plan);
-    if (plan.action == LS_START_REFUSE && m->world->plant != PLANT_NEVER_REFUSE) {
+    if (plan.action == LS_START_REFUSE) {
         sites_trace(m, "%s", plan.text);
         m->world->plans[LS_START_REFUSE]++;
         m->refused = plan.position;
         m->v.refused_seqno = plan.position.seqno;
-        const struct ls_start_scene now = scene_of(m);
-        m->ends = !ls_start_peers_awaits_other(&m->rule, &now, c);
+    }
+    if (verdict != LS_GATE_ACCEPT) {
+        m->ends = verdict == LS_GATE_LEAVE;
         return false;
     }
-    if (m->v.disk.db.valid && ls_uuid_equal(&m->v.group, &c->group) &&
-        m->v.written >= answer.joined.seqno && m->ev.permit.seqno < m->v.written) {
+    if (!msg->u.welcome.from_log && !m->open && (msg->flags & LS_WELCOME_VOTER) == 0 &&
+        m->v.disk.db.valid && ls_uuid_equal(&m->v.group, &msg->u.welcome.config->group) &&
+        m->v.written >= joined && m->ev.permit.seqno < m->v.written &&
+        ls_uuid_is_zero(&m->given_up.uuid)) {
         sites_fail(m->world, "kept: machine %d gives up seqno %lld for a cluster at %lld unasked",
-                   m->address, (long long)m->v.written, (long long)answer.joined.seqno);
+                   m->address, (long long)m->v.written, (long long)joined);
     }
     return true;
 }
 
 bool machine_may_receive(struct machine *m, const struct machine *from, const struct ls_msg *msg)
 {
+    struct ls_start_peer *p = &m->peers[from->address];
+
     if (msg->type == LS_MSG_EPOCH) {
-        m->peers[from->address].group = msg->u.epoch.group;
-        m->peers[from->address].epoch_id = msg->u.epoch.epoch_id;
-        m->peers[from->address].primary = msg->u.epoch.primary != 0;
+        if (ls_uuid_is_zero(&p->group)) {
+            m->announced_us[from->address] = m->world->now_us;
+        }
+        p->group = msg->u.epoch.group;
+        p->epoch_id = msg->u.epoch.epoch_id;
+        p->primary = msg->u.epoch.primary != 0;
+    }
+    if (ls_gate_is_routine(m->open, !ls_uuid_equal(&p->epoch_id, &m->v.member_epoch), msg->type)) {
         return true;
     }
-    if (machine_ignores(m, from)) {
-        return false;
-    }
-    return msg->type != LS_MSG_WELCOME || msg->u.welcome.from_log || m->open ||
-           (msg->flags & LS_WELCOME_VOTER) != 0 || may_be_replaced(m, msg);
+    const struct ls_gate g = gate_of(m);
+    return (m->world->plant == PLANT_JOIN_ANYONE || ls_gate_may_receive(&g, p, msg->type)) &&
+           (msg->type != LS_MSG_WELCOME || accepts_welcome(m, &g, msg));
 }
 
 static void tell_missing(const struct machine *m)

@@ -27,6 +27,7 @@ static const struct {
     [PLANT_KEEP_NOTHING] = {"keep-nothing", "erased:"},
     [PLANT_FORGET_HARDWARE] = {"forget-hardware", "copies:"},
     [PLANT_ASK_ANY_EPOCH] = {"ask-any-epoch", "serves:"},
+    [PLANT_IGNORE_RIVAL] = {"ignore-rival", "second:"},
 };
 
 static struct sites world;

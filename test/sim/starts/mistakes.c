@@ -1,5 +1,6 @@
 /* An operator's mistakes at one of three nodes, and copies of two on further machines. The other
- * nodes are then restarted in turn. The oracles are "erased", "serves", "copies" and "returns". */
+ * nodes are then restarted in turn. Or one node is restored from a backup. The oracles are
+ * "erased", "serves", "copies", "second" and "returns". */
 #include "test/sim/starts/sites.h"
 
 #define NODES 3
@@ -227,7 +228,8 @@ static void play_copies(const struct day *d)
         machine_start(m, false);
         if (claimed) {
             process_kill(m);
-            operators_move(m);
+            m->confirmed = draw(d, 2) == 0;
+            m->moved_here = !m->confirmed;
             machine_start(m, false);
         }
     }
@@ -244,6 +246,77 @@ static void play_copies(const struct day *d)
     for (int i = NODES; i < MACHINES; i++) {
         process_stop(&d->w->machines[i]); /* it may have joined */
         empty_disk(&d->w->machines[i]);
+    }
+}
+
+/* ---- a restore ---- */
+
+static void check_one_cluster(const struct day *d, uint64_t steps)
+{
+    for (uint64_t i = 0; i < steps; i++) {
+        work(d, 1);
+        for (int a = 0; a < NODES; a++) {
+            for (int b = 0; b < a; b++) {
+                const struct machine *x = &d->w->machines[a], *y = &d->w->machines[b];
+
+                if (is_up(x) && is_up(y) &&
+                    !ls_uuid_equal(&process_config(x)->epoch_id, &process_config(y)->epoch_id)) {
+                    sites_fail(d->w, "second: machines %d and %d run two clusters", b, a);
+                }
+            }
+        }
+    }
+}
+
+/* lockstepctl follow */
+static void follow(struct machine *m)
+{
+    sites_trace(m, "--- is told to follow");
+    process_kill(m);
+    commits_discard(m);
+    m->given_up = (struct ls_gtid){m->v.member_group, ls_disk_last(&m->v.disk).seqno};
+    machine_start(m, false);
+}
+
+/* All nodes go down. One gets an older database, with or without its position, and is bootstrapped.
+ * The other two start as they are, perhaps together with it. */
+static void play_restore(const struct day *d)
+{
+    const struct volume backup = d->victim->v;
+
+    work(d, 1 + draw(d, 8));
+    for (int i = 0; i < NODES; i++) {
+        end(d, &d->w->machines[i]);
+    }
+    empty_disk(d->victim);
+    d->victim->v.disk.db = backup.disk.db;
+    d->victim->v.group = backup.group;
+    d->victim->v.saved = draw(d, 2) == 0 ? LS_SAVED_MISSING : LS_SAVED_OTHER;
+    machine_start(d->victim, true);
+    work(d, 1 + draw(d, 8));
+    const bool together = draw(d, 3) == 0;
+    if (together) {
+        end(d, d->victim);
+    }
+    for (int i = 0; i < NODES; i++) {
+        machine_start(&d->w->machines[i], false);
+    }
+    check_one_cluster(d, 5 * WAIT_STEPS);
+    if (!is_up(d->victim) || draw(d, 2) == 0) {
+        process_stop(d->victim);
+        empty_disk(d->victim);
+        return; /* the other way out */
+    }
+    const struct ls_uuid epoch = process_config(d->victim)->epoch_id;
+    for (int i = 0; i < NODES - 1; i++) {
+        if (!is_up(d->others[i])) {
+            follow(d->others[i]);
+        }
+        check_one_cluster(d, draw(d, WAIT_STEPS));
+    }
+    if (!come_up(d, OWN_LIST, PATIENCE_STEPS) ||
+        !ls_uuid_equal(&process_config(d->others[0])->epoch_id, &epoch)) {
+        sites_fail(d->w, "returns: the nodes do not follow the restored one");
     }
 }
 
@@ -301,8 +374,11 @@ void mistakes_play(struct sites *w)
     if (come_up(&d, OWN_LIST, PATIENCE_STEPS)) {
         work(&d, 3);
         d.idle = draw(&d, 4) == 0;
-        if (draw(&d, 5) == 0) {
+        const uint64_t play = draw(&d, 6);
+        if (play == 0) {
             play_copies(&d);
+        } else if (play == 1) {
+            play_restore(&d);
         } else {
             play_victim(&d);
         }

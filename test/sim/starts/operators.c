@@ -31,12 +31,8 @@ void operators_wipe(struct machine *m)
     m->v = (struct volume){.saved = LS_SAVED_MISSING, .inode = ls_prng_next(&m->world->rng)};
     ls_disk_init(&m->v.disk, UINT32_MAX);
     m->name = ls_prng_next(&m->world->rng);
-    m->twin = false;
-}
-
-void operators_move(struct machine *m)
-{
-    m->v.home.hardware = 0;
+    m->twin = m->confirmed = m->moved_here = false;
+    m->given_up.uuid = ls_uuid_zero;
 }
 
 static void each_of_site(struct sites *w, int site, void (*act)(struct machine *m))
@@ -97,7 +93,7 @@ static void restore_snapshot(struct sites *w, int site, const struct snapshot *s
         if (w->machines[i].site == site) {
             w->machines[i].name = s->names[next];
             operators_copy_volume(&w->machines[i].v, &s->volumes[next++]);
-            operators_move(&w->machines[i]);
+            w->machines[i].moved_here = true;
         }
     }
 }

@@ -92,8 +92,7 @@ static void send_to(struct machine *m, const struct ls_uuid *id, const struct ls
 {
     struct machine *to = peer_by_id(m, id);
 
-    if (to == NULL || (msg->type == LS_MSG_JOIN && !machine_may_ask(m, to)) ||
-        (msg->type != LS_MSG_EPOCH && machine_ignores(m, to))) {
+    if (to == NULL || !machine_may_send(m, to, msg->type)) {
         return;
     }
     struct message *q = allocate(0, sizeof(*q));
@@ -130,7 +129,11 @@ static void receive(struct sites *w, const struct message *q)
         to->v.disk.incarnation == q->receiver && machine_may_receive(to, from, &q->m)) {
         const bool open = to->open;
 
+        ev.u.message.unvetted = !open;
         process_step(to, ev);
+        if (q->m.type == LS_MSG_EPOCH) {
+            machine_update_abstention(to);
+        }
         if (open && !to->open && from->open && (w->rivals >> q->from & 1) != 0 &&
             (w->rivals >> q->to & 1) == 0) {
             sites_fail(w, "yields: machine %d leaves its primary component for the copy on %d",
@@ -241,7 +244,8 @@ static void welcome(struct machine *m, const struct ls_action *a)
     m->reported = m->v.clean = m->v.zeroed = false;
     m->v.unsafe = m->world->mistakes && c->count > 1;
     m->v.saved = LS_SAVED_OURS;
-    m->v.stored_id = ls_uuid_zero;
+    m->v.stored_id = m->given_up.uuid = ls_uuid_zero;
+    m->confirmed = m->moved_here = false;
     m->v.ahead = (struct ls_ahead){};
     sites_trace(m, "is admitted at seqno %lld of %s, %s", (long long)m->joined.seqno,
                 LS_UUID_STR(&c->group), m->has_data ? "with its data" : "and needs an SST");
@@ -477,6 +481,7 @@ static void turn(struct machine *m)
     for (int i = 0; i < MACHINES; i++) {
         dial(m, &m->world->machines[i]);
     }
+    machine_update_abstention(m);
     process_step(m, (struct ls_event){.type = LS_EV_TICK});
     deliver(m);
     process_step(m, (struct ls_event){.type = LS_EV_FLUSH});

@@ -8,7 +8,7 @@
 #ifndef LS_SIM_STARTS_SITES_H
 #define LS_SIM_STARTS_SITES_H
 
-#include "gcomm/core/start_peers.h"
+#include "gcomm/core/gate.h"
 #include "test/sim/disk.h"
 
 #define MACHINES 6
@@ -34,6 +34,7 @@ enum plant {
     PLANT_KEEP_NOTHING, /* from here on, mistakes.c must find them */
     PLANT_FORGET_HARDWARE,
     PLANT_ASK_ANY_EPOCH,
+    PLANT_IGNORE_RIVAL,
     PLANT_COUNT,
 };
 
@@ -63,6 +64,8 @@ struct machine {
     unsigned list; /* one bit for each machine */
     struct volume v;
     struct ls_gtid permit, refused; /* log.discard, and what the last refusal has named */
+    struct ls_gtid given_up;        /* the mark of lockstepctl follow */
+    bool confirmed, moved_here;     /* that of lockstepctl move; node.moved_to */
     bool twin;                      /* a renamed clone, which must not resume by itself */
     /* the process */
     struct ls_core *core; /* NULL: there is none */
@@ -70,7 +73,9 @@ struct machine {
     struct ls_start_plan plan;
     struct ls_start_peers rule;
     struct ls_start_peer peers[MACHINES];
+    int64_t announced_us[MACHINES];
     int64_t started_us, open_us, tell_us;
+    bool abstains;
     bool welcomed, open, reported, paused, ends, has_data;
     struct ls_log_pos joined;
     uint64_t delivered, commit;
@@ -120,9 +125,9 @@ void machine_start(struct machine *m, bool bootstrap);
 bool machine_has_member_at(struct machine *m, const struct machine *at);
 bool machine_dials(struct machine *m, const struct machine *to);
 uint64_t machine_name_hash(const struct machine *m);
-bool machine_may_ask(struct machine *m, const struct machine *to);
+bool machine_may_send(struct machine *m, const struct machine *to, uint8_t type);
 bool machine_may_receive(struct machine *m, const struct machine *from, const struct ls_msg *msg);
-bool machine_ignores(struct machine *m, const struct machine *peer);
+void machine_update_abstention(struct machine *m);
 void machine_settle(struct machine *m);
 
 /* process.c: the core's host, the network and the database */
@@ -141,8 +146,6 @@ void sites_run(struct sites *w, int64_t duration_us);
 void operators_play(struct sites *w);
 void operators_wipe(struct machine *m);
 void operators_copy_volume(struct volume *to, const struct volume *from);
-/* lockstepctl move */
-void operators_move(struct machine *m);
 void operators_work(struct sites *w, int ticks);
 void operators_note_dial(struct machine *m, const struct machine *to);
 void operators_end(struct sites *w);

@@ -7,6 +7,7 @@
 #include "plugin/ctl/cluster/lease.h"
 #include "plugin/ctl/cluster/login.h"
 #include "plugin/ctl/cluster/survivors.h"
+#include "plugin/ctl/cluster/wait.h"
 #include "plugin/ctl/cmd/recover/plan.h"
 #include "plugin/ctl/cmd/recover/takeover.h"
 #include "plugin/ctl/host/bootstrap.h"
@@ -24,6 +25,9 @@
 
 #define MAX_POSITION_BYTES (1 << 20)
 #define LOCK "lockstep-recover"
+
+constexpr int64_t JOIN_US = 2000000; /* a waiting node asks several times a second */
+constexpr int64_t POLL_US = 200000;
 
 static const char *datadir, *start_command;
 static bool force, keep_commits, without_arbitrator;
@@ -395,10 +399,8 @@ static enum ls_ctl_exit lock_survivors(struct recovery *r, struct ls_ctl_lock **
 }
 
 /* Missing nodes that start with their old data may have a quorum among themselves. */
-static void print_advice(const struct recovery *r)
+static void print_advice(const struct recovery *r, const json_t *missing)
 {
-    const json_t *missing = json_object_get(r->report, "missing");
-
     if (!ls_ctl_json_true(r->source, "usable")) {
         ls_ctl_say(LS_CTL_WARN, "A node without a position begins a new cluster, which no node "
                                 "joins with its old data. Remove grastate.dat on each other node "
@@ -419,6 +421,30 @@ static void print_advice(const struct recovery *r)
         ls_ctl_say(LS_CTL_WARN, ": move the data directory aside before the server starts again. "
                                 "With their old data, missing nodes can form a second primary "
                                 "component.");
+    }
+}
+
+/* A node that waits in its start takes no SQL, so it was counted as missing, and joins by itself.
+ * Takes such nodes off the list. */
+static void drop_joined(json_t *missing, struct ls_ctl_node *n)
+{
+    struct ls_wait wait = ls_wait_begin(JOIN_US, POLL_US);
+
+    while (json_array_size(missing) > 0 && (ls_ctl_refresh(n) || ls_ctl_connect(n))) {
+        LS_AUTO_MEMBERS members = ls_ctl_members_of(n);
+
+        LS_EACH_MEMBER (m, &members) {
+            for (size_t i = json_array_size(missing); i-- > 0;) {
+                if (!m->self &&
+                    strcmp(m->name, json_string_value(json_array_get(missing, i))) == 0) {
+                    ls_ctl_say(LS_CTL_PLAIN, "%s was waiting, and has joined.", m->name);
+                    json_array_remove(missing, i);
+                }
+            }
+        }
+        if (json_array_size(missing) > 0 && !ls_wait_again(&wait)) {
+            return;
+        }
     }
 }
 
@@ -495,11 +521,13 @@ static enum ls_ctl_exit execute(struct recovery *r, enum ls_recover_action actio
                    only_mark ? "marked. Start its server with --wsrep-new-cluster"
                              : "in a primary component");
         print_nodes_to_restart(r->report);
+        json_auto_t *missing = json_copy(json_object_get(r->report, "missing"));
         if (site == NULL && !only_mark) {
+            drop_joined(missing, r->node != NULL ? r->node : r->cluster.nodes[0]);
             note_nodes_to_rebuild(r->report, r->node != NULL ? r->node : r->cluster.nodes[0]);
         }
         if (site == NULL) {
-            print_advice(r);
+            print_advice(r, missing);
         } else if (!only_mark) {
             ls_ctl_takeover_conclude(r->report, r->source,
                                      r->node != NULL ? r->node : r->cluster.nodes[0]);
