@@ -17,7 +17,9 @@ expect "nor when it is started again" ends_within 60 2
 node_kill 2
 must node_stop 1
 must node_start 2 --wsrep-new-cluster
+kill -STOP "$(node_pid 2)" # or node1 would find it, and refuse
 must node_start 1 --wsrep-new-cluster
+kill -CONT "$(node_pid 2)"
 must keys_table 1 t.k
 must sql 2 "CREATE DATABASE u; CREATE TABLE u.k (k VARCHAR(40) PRIMARY KEY)"
 kill -STOP "$(node_pid 1)"

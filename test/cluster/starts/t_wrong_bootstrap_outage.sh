@@ -35,8 +35,13 @@ must node_start 3 --wsrep-new-cluster
 node_launch 1
 must wait_until 90 refuses 1
 expect "node1 does not join the new cluster" runs_unsynced 1
-must node_start 2
-must node_wait 1
+node_launch 2
+must wait_until 90 log_adds 2 "runs another cluster of this name"
+for i in 1 2; do expect "node$i forms no second one beside it" runs_unsynced "$i"; done
+kill -STOP "$(node_pid 3)"
+for i in 1 2; do node_kill "$i" && node_launch "$i"; done
+for i in 1 2; do must node_wait "$i"; done
+kill -CONT "$(node_pid 3)"
 for i in 1 2; do must node_stop "$i" && must node_start "$i"; done
 for i in 1 2; do
     expect_same "node$i is in its own cluster, with its rows" "$uuid 5" "$(status "$i" wsrep_cluster_state_uuid) $(rows "$i")"
@@ -50,7 +55,6 @@ node_launch 3
 must wait_until 90 refuses 3
 node_kill 3
 name=$(sed -n "s/.*this node's data (\([0-9a-f-]*\), up to seqno \([0-9]*\)).*/\1:\2/p" "$(node_log 3)" | tail -n 1)
-must rm "$(data_of 3)"/lockstep* # or it would be its own quorum again
 expect "with log.discard, the new cluster's node joins" node_start 3 "$(with_option 3 "log.discard=$name")"
 expect_same "and has the rows" 5 "$(rows 3)"
 
