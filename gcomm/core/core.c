@@ -423,6 +423,9 @@ void ls_core_step(struct ls_core *core, const struct ls_event *event)
     case LS_EV_ABSTAIN:
         core_election_abstain(c, event->u.abstains);
         break;
+    case LS_EV_DECLINED:
+        core_site_on_declined(c, &event->u.id);
+        break;
     case LS_EV_SWITCH_SITE:
         core_site_request_switch(c, &event->u.id);
         break;

@@ -231,6 +231,8 @@ enum ls_event_type {
     LS_EV_TAKE_OVER, /* force a primary component in place of a lost site (rule 50, takeover) */
     /* Whether this node stays out of elections from now on (rule 74, one cluster of a name). */
     LS_EV_ABSTAIN,
+    /* An arbitrator has refused this peer's admission, to keep its commits (rule 35). */
+    LS_EV_DECLINED,
 };
 
 struct ls_event {
@@ -305,7 +307,7 @@ struct ls_event {
         uint16_t format;         /* RAISE_FORMAT */
         bool abstains;           /* ABSTAIN */
         bool inconsistent;       /* LEAVE: that is why */
-        struct ls_uuid id;       /* EVICT, FORGET, RETRANSMITTED, SWITCH_SITE */
+        struct ls_uuid id;       /* EVICT, FORGET, RETRANSMITTED, SWITCH_SITE, DECLINED */
     } u;
 };
 

@@ -318,7 +318,7 @@ static void pass_on(struct ls_core *c, const struct peer *p)
 
 static void give_way(struct ls_core *c, const struct peer *p, uint64_t rank)
 {
-    if (!is_known(c, p) || !ls_rank_supersedes(rank, known_rank(c))) {
+    if (!ls_rank_supersedes(rank, known_rank(c))) {
         return;
     }
     c->site.superseded_by = rank;
@@ -342,13 +342,29 @@ static void give_way(struct ls_core *c, const struct peer *p, uint64_t rank)
 void core_site_on_epoch(struct ls_core *c, const struct peer *p)
 {
     pass_on(c, p);
-    give_way(c, p, rank_of(p));
+    if (is_known(c, p)) {
+        give_way(c, p, rank_of(p));
+    }
+}
+
+/* If the other site's nodes were all rebuilt, no node of this one knows them. The arbitrator's list
+ * has led it there, and it tells them although it does not join. */
+void core_site_on_declined(struct ls_core *c, const struct ls_uuid *leader)
+{
+    const struct peer *p = core_peers_find(c, leader);
+
+    if (p != NULL && is_of_cluster(c, p)) {
+        give_way(c, p, rank_of(p));
+    }
 }
 
 void core_site_on_change(struct ls_core *c, const struct peer *p, const struct ls_msg *m)
 {
     if (m->u.change.kind == LS_CHANGE_SUPERSEDED) {
-        give_way(c, p, ls_epoch_rank((uint64_t)m->u.change.value * LS_EPOCH_LEAP, &m->u.change.id));
+        if (is_known(c, p)) {
+            give_way(c, p,
+                     ls_epoch_rank((uint64_t)m->u.change.value * LS_EPOCH_LEAP, &m->u.change.id));
+        }
     } else if (c->role == LS_ROLE_LEADER && m->term == c->term && core_peers_is_member(c, &p->id)) {
         request_switch(c, &m->u.change.id);
     }

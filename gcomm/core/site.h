@@ -31,6 +31,8 @@ void core_site_end_step(struct ls_core *c);
 bool core_site_is_superseded(const struct ls_core *c);
 /* After the peer's EPOCH message. */
 void core_site_on_epoch(struct ls_core *c, const struct peer *p);
+/* LS_EV_DECLINED. */
+void core_site_on_declined(struct ls_core *c, const struct ls_uuid *leader);
 /* LS_CHANGE_SITE and LS_CHANGE_SUPERSEDED. */
 void core_site_on_change(struct ls_core *c, const struct peer *p, const struct ls_msg *m);
 /* Whether the peer's log lacks a takeover that this node knows of. */

@@ -97,13 +97,14 @@ static bool may_be_clone(const struct ls_config *config, const struct ls_start_p
 }
 
 /* A member keeps its id when it joins another cluster. A site that has taken over (rule 50) is
- * often missing by the time that the old one meets it. */
+ * often missing by the time that the old one meets it, or rebuilt at the same addresses. */
 static bool vouches(const struct ls_start_peers *s, const struct ls_start_scene *now,
                     const struct ls_start_peer *p)
 {
     const struct ls_config *config = now->config;
     bool took_over = now->superseded && (s->remembers || s->welcomed) &&
-                     ls_expected_find(config, &p->id) != NULL;
+                     (ls_expected_find(config, &p->id) != NULL ||
+                      (p->primary && ls_start_peers_is_own_address(s, config, p)));
 
     if (s->follows && p->primary && ls_start_peers_is_own_address(s, config, p)) {
         return true;

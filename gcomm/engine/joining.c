@@ -244,6 +244,7 @@ static bool accept_welcome(struct ls_engine *e, const struct scene *s, const str
         j->declined = config->epoch_id;
         j->declined_seqno = plan.position.seqno;
         e->progress_us = e->now_us;
+        engine_step(e, &(struct ls_event){.type = LS_EV_DECLINED, .u.id = *from});
         break;
     case LS_GATE_LEAVE:
         record_refusal(e, &plan);

@@ -228,7 +228,7 @@ static const char *event_name(uint8_t type)
         "APPLIED", "READ",        "PARAMS",       "REFORM",   "WEIGHT",
         "EVICT",   "FLUSH",       "RAISE_FORMAT", "REACH",    "LOG_WRITTEN",
         "FORGET",  "LOG_READ",    "KEY",          "REMOVE",   "ROLE",
-        "PLAN",    "SWITCH_SITE", "TAKE_OVER",    "ABSTAIN"};
+        "PLAN",    "SWITCH_SITE", "TAKE_OVER",    "ABSTAIN",  "DECLINED"};
     return type < sizeof(names) / sizeof(names[0]) ? names[type] : "?";
 }
 
