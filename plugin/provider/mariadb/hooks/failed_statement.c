@@ -61,8 +61,8 @@ static int commit(uintptr_t a, uintptr_t b, uintptr_t c)
     }
     ls_table_locks_note_write();
     ls_client_reads_note();
-    ls_unsynced_commit_before(a, b, c);
-    return abort_after_failure(innodb_commit(a, b, c));
+    const bool is_committed = ls_unsynced_commit_before(a, b, c) && innodb_rollback != NULL;
+    return abort_after_failure((is_committed ? innodb_rollback : innodb_commit)(a, b, c));
 }
 
 static int prepare(uintptr_t a, uintptr_t b, uintptr_t c)

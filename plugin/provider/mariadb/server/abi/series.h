@@ -31,6 +31,8 @@ struct ls_series {
     /* A handlerton begins with a transaction_participant, whose functions take no handlerton. The
      * symbols with the suffix _11 are then in use. */
     bool has_participants;
+    /* InnoDB's commit syncs a transaction that was not prepared, even after its commit_ordered. */
+    bool syncs_unprepared;
     bool binlog_releases_savepoints; /* its handlerton has a savepoint_release */
     struct ls_engine_slots slots;
     size_t engine_to_position; /* the words from a handler's ht to its ref, which dup_ref follows */
@@ -140,6 +142,7 @@ static const struct ls_series ls_series_table[] = {
      .newest_tested = 120303,
      .packager = nullptr,
      .has_participants = true,
+     .syncs_unprepared = true,
      .binlog_releases_savepoints = true,
      .slots = {.savepoint = 3,
                .commit = 7,

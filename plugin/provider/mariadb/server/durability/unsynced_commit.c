@@ -18,6 +18,11 @@ static thread_local void *asked; /* a connection */
 static ls_omits_prepares *_Atomic omits_prepares;
 static void *omits_prepares_ctx;
 static thread_local bool unprepared;
+/* A BF abort can end it before its commit, so it is known by its id. */
+static thread_local struct {
+    void *connection;
+    unsigned long long id;
+} last_unprepared;
 
 bool ls_unsynced_commit_find(ls_storage_call *const *innodb)
 {
@@ -47,13 +52,28 @@ static bool ends_transaction(void *connection, uintptr_t b, uintptr_t c, const c
            strcmp(s->transaction_state(connection), state) == 0;
 }
 
-void ls_unsynced_commit_before(uintptr_t a, uintptr_t b, uintptr_t c)
+/* The binary log has called commit_ordered for it, so it has left the commit order. */
+static bool is_logged_unprepared(uintptr_t b, uintptr_t c)
 {
-    if (asked != NULL && asked == ls_server_connection() &&
-        ends_transaction(asked, b, c, "committing")) {
-        asked = NULL;
-        (void)commit_ordered(a, b, c);
+    void *connection = last_unprepared.connection;
+
+    return connection != NULL && connection == ls_server_connection() &&
+           last_unprepared.id == ls_symbols.transaction_id(connection) &&
+           ends_transaction(connection, b, c, "ordered_commit");
+}
+
+/* A second commit_ordered does nothing. */
+bool ls_unsynced_commit_before(uintptr_t a, uintptr_t b, uintptr_t c)
+{
+    const bool is_asked = asked != NULL && asked == ls_server_connection() &&
+                          ends_transaction(asked, b, c, "committing");
+
+    if (!is_asked && !(ls_series()->syncs_unprepared && is_logged_unprepared(b, c))) {
+        return false;
     }
+    asked = last_unprepared.connection = NULL;
+    (void)commit_ordered(a, b, c);
+    return ls_series()->syncs_unprepared;
 }
 
 /* A transaction is "preparing" only once it is certified. */
@@ -77,6 +97,8 @@ bool ls_unsynced_commit_omits_prepare(uintptr_t a, uintptr_t b, uintptr_t c)
 
     unprepared = omits != NULL && ls_unsynced_commit_certified(a, b, c, &all) != NULL &&
                  omits(omits_prepares_ctx);
+    last_unprepared.connection = unprepared ? ls_server_connection() : NULL;
+    last_unprepared.id = unprepared ? ls_symbols.transaction_id(last_unprepared.connection) : 0;
     return unprepared;
 }
 

@@ -16,8 +16,10 @@ typedef int ls_storage_call(uintptr_t a, uintptr_t b, uintptr_t c);
 /* Finds commit_ordered in InnoDB's handlerton, and returns whether it has. Only in a known series.
  */
 bool ls_unsynced_commit_find(ls_storage_call *const *innodb);
-/* Before each call of InnoDB's commit, with its arguments. */
-void ls_unsynced_commit_before(uintptr_t a, uintptr_t b, uintptr_t c);
+/* Before each call of InnoDB's commit, with its arguments. True: the transaction is committed, and
+ * that call would sync it, as in MariaDB 12.3. Call InnoDB's rollback in its place, which finds
+ * nothing to undo, and ends the session's transaction as the commit would. */
+[[nodiscard]] bool ls_unsynced_commit_before(uintptr_t a, uintptr_t b, uintptr_t c);
 /* Returns this thread's connection if these arguments of InnoDB's prepare end its certified
  * transaction, and else NULL. *all: false for a statement in autocommit mode. */
 void *ls_unsynced_commit_certified(uintptr_t a, uintptr_t b, uintptr_t c, bool *all);
