@@ -14,6 +14,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/auxv.h>
 #include <sys/resource.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -197,10 +198,45 @@ static int wait_for(pid_t child, const char *output, bool (*has_result)(const ch
     return ended == child && WIFEXITED(status) ? WEXITSTATUS(status) : -1;
 }
 
+/* Returns how many of this process's arguments stand before the program's own. That is more than
+ * one if the dynamic loader was run as the command, which /proc/self/exe then is. */
+static size_t count_leading(char **args, size_t count)
+{
+    const char *program = (const char *)getauxval(AT_EXECFN); // NOLINT(performance-no-int-to-ptr)
+
+    for (size_t i = 1; getauxval(AT_BASE) == 0 && program != NULL && i < count; i++) {
+        if (strcmp(args[i], program) == 0) {
+            return i + 1;
+        }
+    }
+    return 1;
+}
+
 int ls_process_run_self(const char *const argv[], const char *output,
                         bool (*has_result)(const char *output), int64_t grace_ms)
 {
-    return ls_process_run_self_on(argv, "/dev/null", output, has_result, grace_ms);
+    char **args = NULL;
+    size_t count = 0, own = 1;
+
+    if (!ls_process_arguments(&args, &count)) {
+        return ls_process_run_self_on(argv, "/dev/null", output, has_result, grace_ms);
+    }
+    while (argv[own] != NULL) {
+        own++;
+    }
+    const size_t leading = count_leading(args, count);
+    const char **all = calloc(leading + own, sizeof(*all));
+    int status = -1;
+
+    if (all != NULL) {
+        memcpy((void *)all, leading > 1 ? (const void *)args : (const void *)argv,
+               leading * sizeof(*all));
+        memcpy((void *)(all + leading), (const void *)(argv + 1), own * sizeof(*all));
+        status = ls_process_run_self_on(all, "/dev/null", output, has_result, grace_ms);
+    }
+    free((void *)all);
+    ls_process_arguments_free(args);
+    return status;
 }
 
 int ls_process_run_self_on(const char *const argv[], const char *input, const char *output,
