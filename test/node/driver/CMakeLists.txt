@@ -2,4 +2,3 @@
 file(GLOB srcs CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/*.c)
 add_executable(ls-driver ${srcs})
 target_link_libraries(ls-driver PRIVATE ls_os ls_base ${CMAKE_DL_LIBS})
-target_link_options(ls-driver PRIVATE -Wl,--export-dynamic-symbol=opt_bin_log) # providers look for it

@@ -53,9 +53,6 @@ struct config {
 };
 extern struct config cfg;
 
-/* There is a binary log: the server's own name, since providers look it up. */
-extern __attribute__((visibility("default"))) bool opt_bin_log;
-
 /* ---- counters ---- */
 
 struct counters {

@@ -25,7 +25,6 @@ struct config cfg = {
     .keys = 2,
     .size_bytes = 512,
 };
-bool opt_bin_log;
 struct counters counters;
 _Atomic int64_t violations;
 
@@ -91,7 +90,6 @@ static const struct argp_option options[] = {
     {"gap-unique", 3, NULL, 0, "which nobody can apply when that row has changed", 0},
     {"gap-empty", 4, NULL, 0, "and have nothing to write", 0},
     {"sst-pause", 1, NULL, 0, "the donor pauses the provider while it copies", 0},
-    {"binary-log", 5, NULL, 0, "the server says that it has one", 0},
     {"hold", 6, NULL, 0, "applies nothing, and completes no SST, until `release`", 0},
     {"trace", 2, "FILE", 0, "log every call", 0},
     {0},
@@ -143,9 +141,6 @@ static error_t parse_text(int key, char *arg)
         break;
     case 4:
         cfg.gap_empty = true;
-        break;
-    case 5:
-        opt_bin_log = true;
         break;
     case 6:
         stalled = true;

@@ -441,12 +441,3 @@ unsigned ls_innodb_flush_timeout(const struct ls_innodb *innodb)
            : ls_mirror_is_open()         ? ls_mirror_flush_timeout()
                                          : ASSUMED_SECONDS;
 }
-
-void ls_innodb_check_order(const struct ls_innodb *innodb)
-{
-    if (has_binary_log() && innodb->flush_at_commit == NULL && !is_by_sql(innodb)) {
-        ls_warn("log_bin is on, and Lockstep cannot enforce innodb_flush_log_at_trx_commit in this "
-                "server. With a value other than 1, transactions may be lost on this node in a "
-                "crash: set it to 1 yourself, or disable log_bin");
-    }
-}

@@ -74,7 +74,5 @@ bool ls_innodb_surely_syncs(const struct ls_innodb *innodb);
 void ls_innodb_require_syncs(const struct ls_innodb *innodb, const char *why);
 /* Does so if there is a binary log. For a server in which ls_binlog_watch() fails. */
 void ls_innodb_keep_order(const struct ls_innodb *innodb);
-/* Warns if that is needed and the setting was not found. */
-void ls_innodb_check_order(const struct ls_innodb *innodb);
 
 #endif
