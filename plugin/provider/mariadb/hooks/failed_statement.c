@@ -112,8 +112,8 @@ static bool may_undo_earlier_rows(void *connection)
     return connection != NULL && ls_symbols.test_options(connection, unchecked) == unchecked &&
            ls_server_is_in_transaction() && ls_symbols.is_local(connection) &&
            ls_symbols.replicates(connection) &&
-           ((ls_symbols.streams(connection)) ||
-            !ls_failed_statement_cache_size(connection, &size) || size > 0);
+           (ls_symbols.streams(connection) || !ls_failed_statement_cache_size(connection, &size) ||
+            size > 0);
 }
 
 /* The server has truncated its row events by now. The abort comes before InnoDB frees the rows, so
