@@ -210,10 +210,25 @@ void core_lineage_answer(struct ls_core *c, struct peer *p, struct ls_msg *welco
     core_leader_track(c, p, base.index);
 }
 
-/* Logs that differ only in views have lost nothing, so the write-set itself is compared. A log that
- * starts after it cannot tell: its first database may have had that commit. */
-bool core_lineage_lacks_commit(struct ls_core *c, const struct ls_log_pos *commit)
+static bool begins_with_bootstrap(struct ls_core *c)
 {
+    struct ls_config first;
+    struct ls_entry e;
+
+    return c->log.entry_get(c->log.ctx, c->base.index + 1, &e) && e.type == LS_ENTRY_CONFIG &&
+           ls_config_decode(e.payload, e.size, &first, NULL) == LS_OK && first.is_bootstrap;
+}
+
+/* Logs that differ only in views have lost nothing, so the write-set itself is compared. A log that
+ * starts after it cannot tell. A node with data then has its lineage, but an arbitrator has no
+ * other evidence, and keeps its log. Only the database of a bootstrap counts as having what it has
+ * passed.
+ */
+bool core_lineage_lacks_commit(struct ls_core *c, const struct peer *p,
+                               const struct ls_config *config)
+{
+    const struct ls_log_pos *commit = &p->join.last_commit;
+    const struct ls_member *joiner = ls_config_find(config, &p->id);
     struct ls_log_pos before;
     struct ls_entry e;
 
@@ -222,10 +237,14 @@ bool core_lineage_lacks_commit(struct ls_core *c, const struct ls_log_pos *commi
          ls_hash128_equal(before.chain, commit->chain))) {
         return false;
     }
-    return commit->seqno > c->last.seqno ||
-           (c->log.find_seqno(c->log.ctx, commit->seqno - 1, &before) &&
-            c->log.entry_get(c->log.ctx, before.index + 1, &e) && e.seqno == commit->seqno &&
-            !ls_hash128_equal(e.chain, commit->chain));
+    if (commit->seqno > c->last.seqno) {
+        return true;
+    }
+    if (!c->log.find_seqno(c->log.ctx, commit->seqno - 1, &before)) {
+        return joiner != NULL && joiner->no_data && !begins_with_bootstrap(c);
+    }
+    return c->log.entry_get(c->log.ctx, before.index + 1, &e) && e.seqno == commit->seqno &&
+           !ls_hash128_equal(e.chain, commit->chain);
 }
 
 /* ---- the joiner ---- */

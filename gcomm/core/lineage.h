@@ -16,8 +16,10 @@ int64_t core_lineage_wanted(const struct ls_core *c, const struct peer *p);
 /* Leader: adds the result to a WELCOME without from_log, and moves its base back to the joiner's
  * database if that is proven. */
 void core_lineage_answer(struct ls_core *c, struct peer *p, struct ls_msg *welcome);
-/* Leader: whether its log proves that the cluster lacks this commit of a joiner (rule 35). */
-bool core_lineage_lacks_commit(struct ls_core *c, const struct ls_log_pos *commit);
+/* Whether the cluster has another entry in place of the joiner's last commit, or cannot confirm
+ * that of an arbitrator. `config` admits the joiner. */
+bool core_lineage_lacks_commit(struct ls_core *c, const struct peer *p,
+                               const struct ls_config *config);
 
 /* Joiner: adds the last committed write-set of its log to a JOIN, if the peer understands it. */
 void core_lineage_name_commit(struct ls_core *c, const struct peer *p, struct ls_msg *join);

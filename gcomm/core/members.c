@@ -241,7 +241,7 @@ static void send_welcome(struct ls_core *c, struct peer *p, const struct ls_log_
     }
     m = welcome_to(c, p, from_log, &base, joined, config);
     m->flags = !from_log && has_diverged(c, p) ? LS_WELCOME_DIVERGED : 0;
-    if (m->flags != 0 && core_lineage_lacks_commit(c, &p->join.last_commit)) {
+    if (m->flags != 0 && core_lineage_lacks_commit(c, p, config)) {
         m->flags |= LS_WELCOME_LACKS_COMMIT;
     }
     if (!from_log && core_lineage_wanted(c, p) >= 0) {

@@ -96,7 +96,7 @@ static void rehearse_history(struct ls_core *c, const struct peer *p,
 {
     struct ls_log_pos base;
 
-    (void)core_lineage_lacks_commit(c, &p->join.last_commit);
+    (void)core_lineage_lacks_commit(c, p, config);
     if (core_lineage_wanted(c, p) >= 0) {
         (void)core_lineage_check(c, p, config, &base);
     }

@@ -124,10 +124,11 @@ void ls_start_welcomed(const struct ls_start_evidence *ev, const struct ls_start
                 : !answer->diverged || !(ahead || (answer->lacks_commit && committed > 0))) {
         return;
     }
-    (void)snprintf(
-        loss, sizeof(loss), "this node has commits up to seqno %lld, and %s", (long long)last.seqno,
-        last.seqno >= answer->joined.seqno ? "is ahead of the cluster"
-                                           : "it has diverged: the cluster lacks the last of them");
+    (void)snprintf(loss, sizeof(loss), "this node has commits up to seqno %lld, and %s",
+                   (long long)last.seqno,
+                   last.seqno >= answer->joined.seqno ? "is ahead of the cluster"
+                   : ev->arbitrator ? "the cluster lacks the last of them, or cannot confirm it"
+                                    : "it has diverged: the cluster lacks the last of them");
     if (start_loss_is_permitted(ev, &last.uuid, last.seqno)) {
         start_loss_permit(ev, plan, LS_START_CONTINUE, loss);
         return;

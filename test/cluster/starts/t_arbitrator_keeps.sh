@@ -11,12 +11,15 @@ must keys_table 1 t.k
 must arbitrator_launch 3
 must wait_until 30 arbitrator_counts 3 1
 
-# bootstrap_second: node1 loses its disk, and node2 is bootstrapped before the arbitrator starts.
-bootstrap_second() {
+# Node1 loses its disk, and node2 is bootstrapped before the arbitrator starts.
+bootstrap_second_alone() {
     node_kill 3
     must node_wipe 1
     mark_safe 2
     must node_start 2 --wsrep-new-cluster "$(with_option 2 cluster.wait_arbitrator=no)"
+}
+bootstrap_second() {
+    bootstrap_second_alone
     log_mark 3
     must arbitrator_launch 3
 }
@@ -51,3 +54,19 @@ expect_same "the advised command shows each of them" 50 "$(grep -o 'only-copy-[0
 must node_stop 3
 ARBITRATOR_OPTIONS=$(named_discard 3) must arbitrator_launch 3
 expect "with the advised option it joins" wait_until 60 arbitrator_counts 3 2
+
+say "  a leader whose log does not reach back"
+must node_start 1
+must node_stop 2
+must write 1 unconfirmed 20
+bootstrap_second_alone
+must write 2 newer 30
+must node_start 1
+must node_stop 2
+must node_start 2
+log_mark 3
+must arbitrator_launch 3
+expect "the arbitrator stays out too" wait_until 60 stays_out
+expect "  the advised command ends, although the server is past that log" exits_with 0 timeout 60 "$(ctl_program)" --no-defaults --user=root \
+    --socket="$(node_dir 2)/sock" "${advice[@]}"
+expect_same "  and has its commits" 20 "$(grep -o 'unconfirmed-[0-9]*' "$LS_WORK/ctl.out" | sort -u | wc -l)"

@@ -64,13 +64,14 @@ static enum ls_rc read_position(struct ls_ctl_node *n, int64_t *seqno, struct ls
                                  : ls_error_set(err, LS_E_IO, "%s: %.300s", n->name, n->error);
 }
 
-/* Waits only once for each certification result, and not again for each row that is printed. */
+/* Waits only once for each certification result or for a log that ends early, and not again for
+ * each row that is printed. */
 static enum ls_rc read_next(struct ls_schema *s, struct ls_error *err)
 {
     const enum ls_rc rc =
         s->stuck ? ls_history_next(&s->history, err) : ls_history_next_patiently(&s->history, err);
 
-    s->stuck = rc == LS_E_BUSY;
+    s->stuck = rc == LS_E_BUSY || (rc == LS_E_NOTFOUND && s->history.seqno < s->history.upto);
     return rc;
 }
 
