@@ -412,7 +412,7 @@ bool ls_start_peers_abstains(const struct ls_start_peers *s, const struct ls_sta
 {
     return !own_component_runs(now) &&
            (!(now->list_tried || s->welcomed) || ls_start_peers_rival(s, now) != NULL ||
-            gives_precedence(s, now));
+            (s->has_met_rival && !now->was_primary) || gives_precedence(s, now));
 }
 
 /* ---- all ---- */
@@ -420,7 +420,11 @@ bool ls_start_peers_abstains(const struct ls_start_peers *s, const struct ls_sta
 bool ls_start_peers_update(struct ls_start_peers *s, const struct ls_start_scene *now)
 {
     bool changed = s->falls_back && now->list_tried && !is_redirected(s, now);
+    const struct ls_start_peer *rival = ls_start_peers_rival(s, now);
 
+    /* A restored node that falls silent may only be restarting. */
+    s->has_met_rival = s->has_met_rival || (rival != NULL && !now->was_primary &&
+                                            !ls_uuid_equal(&rival->group, &now->config->group));
     if (changed) {
         fall_back(s);
     }

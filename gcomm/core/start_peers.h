@@ -31,6 +31,7 @@ struct ls_start_scene {
     size_t count;
     bool superseded;    /* see ls_core_status */
     bool list_tried;    /* every known address has answered or failed */
+    bool was_primary;   /* since this node's start */
     int64_t waiting_us; /* for a primary component */
 };
 
@@ -44,8 +45,9 @@ struct ls_start_peers {
         uint64_t incarnation;
     } inherited[LS_MAX_MEMBERS]; /* the members that do not count yet */
     uint32_t inherited_count;
-    bool inherits; /* there were such members at the start */
-    bool follows;  /* its data are given up for those of a rival, until it is admitted */
+    bool inherits;      /* there were such members at the start */
+    bool follows;       /* its data are given up for those of a rival, until it is admitted */
+    bool has_met_rival; /* of another cluster state UUID, before it was ever primary */
     bool welcomed;
     uint64_t joined_index;
     struct ls_start_met met, met_before;
@@ -81,7 +83,8 @@ bool ls_start_peers_is_own_address(const struct ls_start_peers *s, const struct 
 const struct ls_start_peer *ls_start_peers_rival(const struct ls_start_peers *s,
                                                  const struct ls_start_scene *now);
 /* Whether a node without a primary component stays out of elections, because there is a rival or
- * may be one. The host passes that on as LS_EV_ABSTAIN. */
+ * may be one. One that it has met during its start counts until the node restarts. The host passes
+ * that on as LS_EV_ABSTAIN. */
 bool ls_start_peers_abstains(const struct ls_start_peers *s, const struct ls_start_scene *now);
 /* The files may be a copy with its original's member id, which must not vote in its place. The node
  * then exchanges only epochs with a peer that it is not led to. */

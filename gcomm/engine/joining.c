@@ -81,6 +81,7 @@ static void describe(struct ls_engine *e, struct scene *s)
                                      .peers = s->peers,
                                      .count = e->peer_count,
                                      .superseded = g->core.superseded,
+                                     .was_primary = e->was_primary,
                                      .list_tried =
                                          j->tried_us != 0 && e->now_us - j->tried_us >= ANNOUNCE_US,
                                      .waiting_us = e->now_us - j->open_us};

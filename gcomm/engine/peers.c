@@ -375,10 +375,18 @@ static bool describe_rival(struct ls_engine *e, const struct ls_config *config,
         (void)snprintf(
             text, LS_WAITING_TEXT_SIZE,
             "this arbitrator stays out, because it has commits up to seqno %lld that "
-            "the cluster lacks. Read them with 'lockstepctl log --rows --unconfirmed "
+            "the cluster lacks or cannot confirm. Read them with 'lockstepctl log --rows "
+            "--unconfirmed "
             "--from=%s'. To discard them, restart it with the option log.discard=%s:%lld",
             (long long)e->joining.declined_seqno, e->opt.data_dir, LS_UUID_STR(&config->group),
             (long long)e->joining.declined_seqno);
+        return true;
+    }
+    if (p == NULL && e->joining.rule.has_met_rival && !e->was_primary) {
+        (void)snprintf(text, LS_WAITING_TEXT_SIZE,
+                       "another cluster of this name has run at one of the cluster's addresses, "
+                       "and may return. To go on with this node's data, make sure that it stays "
+                       "stopped, and restart this node. Otherwise start that cluster again");
         return true;
     }
     if (p == NULL || (ls_uuid_equal(&p->group, &config->group) && p->listed && !e->was_primary)) {
@@ -386,7 +394,8 @@ static bool describe_rival(struct ls_engine *e, const struct ls_config *config,
     }
     (void)snprintf(text, LS_WAITING_TEXT_SIZE,
                    "%s at %s runs another cluster of this name (state UUID %s), so this node forms "
-                   "no second one. To go on with this node's data, stop that cluster. To replace "
+                   "no second one. To go on with this node's data, stop that cluster, and restart "
+                   "this node. To replace "
                    "them by that cluster's, %s",
                    p->name, p->addr, LS_UUID_STR(&p->group),
                    e->opt.no_data ? "restart the arbitrator with an empty directory"

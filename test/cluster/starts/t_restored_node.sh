@@ -26,7 +26,7 @@ restore() {
     for i in 2 3; do
         must wait_until 90 has_decided "$i"
         expect "node$i forms no second cluster" eval "runs_unsynced $i && ! log_adds $i 'New COMPONENT: primary = yes'"
-        expect "  and names both ways out" log_adds "$i" "node1 at .* stop that cluster. To replace them .* 'lockstepctl follow' here"
+        expect "  and names both ways out" log_adds "$i" "node1 at .* stop that cluster, and restart this node. To replace them .* 'lockstepctl follow' here"
     done
 }
 
@@ -34,7 +34,12 @@ say "  after a crash, the restore is called off"
 restore node_kill
 expect "status shows it" eval 'exits_with 1 ctl_local 2 status && ctl_said "runs another cluster of this name"'
 must node_stop 1
-for i in 2 3; do expect "without the restored node, node$i resumes" node_wait "$i"; done
+for i in 2 3; do expect "node$i waits on while the restored node is down" wait_until 60 log_adds "$i" "has run at one of the cluster's addresses"; done
+expect "so that one can restart" node_start 1
+expect "  and is still the only cluster" eval '! log_adds 2 "New COMPONENT: primary = yes"'
+must node_stop 1
+for i in 2 3; do node_kill "$i" && node_launch "$i"; done
+for i in 2 3; do expect "after the advised restart, node$i resumes" node_wait "$i"; done
 expect_same "  with every commit" "7 7" "$(rows 2) $(rows 3)"
 expect "follow refuses a node in a primary component" eval 'exits_with 4 ctl_local 2 follow --yes && ctl_said "in a primary component"'
 mark_safe 1

@@ -73,6 +73,20 @@ static void a_rival_has_one_of_the_clusters_addresses(void **state)
     assert_false(abstains());
 }
 
+static void a_restored_node_that_falls_silent_still_counts(void **state)
+{
+    peers[0] = peer(STRANGER, "2", GROUP + 1, EPOCH + 1, true);
+    (void)ls_start_peers_update(&rule, &gate.now);
+    peers[0].up = false;
+    (void)ls_start_peers_update(&rule, &gate.now);
+    assert_true(abstains());
+    peers[1] = peer(MEMBER, "2", GROUP, EPOCH, true);
+    assert_false(abstains());
+    peers[1].primary = false;
+    gate.now.was_primary = true;
+    assert_false(abstains());
+}
+
 static void a_running_component_is_always_helped(void **state)
 {
     peers[0] = peer(STRANGER, "3", GROUP + 1, EPOCH + 1, true);
@@ -184,6 +198,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test_setup(a_rival_has_one_of_the_clusters_addresses, set_up),
+        cmocka_unit_test_setup(a_restored_node_that_falls_silent_still_counts, set_up),
         cmocka_unit_test_setup(a_running_component_is_always_helped, set_up),
         cmocka_unit_test_setup(of_two_starting_clusters_one_goes_first, set_up),
         cmocka_unit_test_setup(a_member_at_another_address_is_asked_late, set_up),
