@@ -43,6 +43,10 @@ void ls_settings_fill_params(const struct ls_provider_settings *s, struct ls_cor
     params->early_window = LS_CORE_MAX_EARLY;
     params->writer_stall_us = s->writer_stall_us;
     params->tiebreaker_wait_us = s->tiebreaker_wait_us;
+    if (s->wait_prim && (s->wait_prim_timeout_given || ls_process_started_by("pacemaker"))) {
+        /* The start must not fail before the tiebreaker counts. */
+        bound_us(&params->tiebreaker_wait_us, s->wait_prim_timeout_us / 3);
+    }
     params->managed = s->managed;
     params->ack_all = s->ack_all;
     params->ignore_quorum = s->ignore_quorum;

@@ -25,3 +25,9 @@ for i in 2 3; do expect "node$i does not serve" runs_unsynced "$i"; done
 must node_start 1
 for i in 2 3; do must node_wait "$i"; done
 expect_same "all nodes have the forced commits" "20 20 20" "$(rows 1) $(rows 2) $(rows 3)"
+
+node_kill 1
+must cluster_wait_size 2 2 3
+for i in 2 3; do node_kill "$i"; done
+for i in 1 2; do node_launch "$i" "$(with_option "$i" pc.wait_prim_timeout=PT30S)"; done
+for i in 1 2; do expect "with a limited start, node$i serves before its time is over" node_wait "$i"; done
