@@ -22,6 +22,9 @@ expect "the service refuses wsrep_on=OFF" service_refuses "$provider" --wsrep_on
 expect "  and a server without the option file" service_refuses
 expect "  or without a provider" service_refuses --wsrep-on=1 "$provider" --wsrep-provider=none
 expect "it starts the node" service_starts "$provider" --wsrep_on=ON
+printf '[mysqld]\nwsrep_on=ON\n%s\n' "${provider#--}" >"$LS_WORK/extra.cnf"
+expect "  also from an option file that MYSQLD_OPTS names" env MYSQLD_OPTS="--defaults-extra-file=$LS_WORK/extra.cnf --version \
+    --wsrep-start-position=x --datadir=$(data_of 1)" sh "$LS_ROOT/scripts/service/start-mariadb"
 expect "and a server whose InnoDB is to be rescued" service_starts --innodb_force_recovery=3
 expect "  with the warning" grep -q "$WARNING" "$LS_WORK/service.err"
 must run_without_wsrep
