@@ -10,6 +10,7 @@
 #include "plugin/ctl/host/server.h"
 #include "plugin/ctl/host/service.h"
 #include "sst/state/files.h"
+#include "wsrep/os/file.h"
 
 #include <inttypes.h>
 
@@ -68,15 +69,20 @@ static enum ls_ctl_exit follow(struct ls_ctl_node *n, const char *datadir, const
     }
     LS_TRY(check_server(n)); /* the question may have stood for long */
     const enum ls_rc rc = carry_out(n, datadir, &err);
-    if (rc == LS_E_TIMEOUT) {
-        LS_AUTO char *dir = ls_ctl_state_dir(datadir);
+    LS_AUTO char *dir = ls_ctl_state_dir(datadir);
+    LS_AUTO char *mark = ls_ctl_format("%s/%s", dir, ls_state_file_of_mark(LS_MARK_GIVEN_UP)->name);
 
+    if (rc == LS_E_TIMEOUT) {
         return ls_ctl_fail(LS_CTL_PROBLEM,
-                           "%s. It still has its data. To keep them, stop the server and remove "
-                           "%s/%s",
-                           err.text, dir, ls_state_file_of_mark(LS_MARK_GIVEN_UP)->name);
+                           "%s. It still has its data. To keep them, stop the server and remove %s",
+                           err.text, mark);
     }
     if (rc != LS_OK) {
+        if (ls_file_exists(mark)) {
+            ls_ctl_warn("The node still gives its data up, also at its next start. To keep them, "
+                        "stop the server and remove %s",
+                        mark);
+        }
         return ls_setup_failed(&err);
     }
     const char *cluster = ls_ctl_status(n, "wsrep_cluster_state_uuid");
