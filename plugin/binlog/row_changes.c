@@ -93,13 +93,15 @@ bool ls_update_may_change_column(const struct ls_binlog_event *map,
     return !each_row(map, update, keeps_columns, &(struct columns){column, 1});
 }
 
-bool ls_new_rows_lack_columns(const struct ls_binlog_event *event)
+bool ls_new_rows_lack_columns(const struct ls_binlog_event *event, const uint8_t *spare)
 {
     struct ls_rows rows;
     bool lacks = !ls_rows_read(event, &rows);
 
     for (uint32_t i = 0; !lacks && i < rows.count; i++) {
-        lacks = (rows.present[rows.kind == LS_ROW_UPDATE][i / 8] >> i % 8 & 1) == 0;
+        const unsigned excused = spare != NULL && i < LS_COLUMNS_MAX ? spare[i / 8] : 0;
+
+        lacks = ((rows.present[rows.kind == LS_ROW_UPDATE][i / 8] | excused) >> i % 8 & 1) == 0;
     }
     return lacks;
 }

@@ -28,6 +28,15 @@ must sql 1 "USE t; WITH c AS (SELECT 1 AS id) UPDATE big JOIN c USING (id) SET b
     WITH c AS (SELECT 2 AS id) DELETE FROM big WHERE id IN (SELECT id FROM c)"
 expect "UPDATE and DELETE behind WITH are replicated" tables_equal "1 2" t.big t.seen
 
+must sql 1 "USE t; CREATE TABLE w (id INT PRIMARY KEY, n INT, g INT AS (n + 1), s INT AS (n + 2) STORED, b BLOB, KEY (g), UNIQUE (b));
+    CREATE TABLE h (id INT PRIMARY KEY, g INT AS (id + 1)) WITH SYSTEM VERSIONING; INSERT INTO h (id) VALUES (1);
+    INSERT INTO w (id, n, b) VALUES (1, 1, 'a')"
+expect "rows without their generated columns count as whole" sql 1 "USE t; UPDATE w SET id = 2; UPDATE w SET n = 5, b = 'b'; UPDATE h SET id = 2"
+expect_same "  and the other node's indexes follow" "2 OK" "$(sql 2 "SET wsrep_sync_wait = 15; SELECT id FROM t.w FORCE INDEX (g) WHERE g = 6;
+    CHECK TABLE t.w EXTENDED" | awk '{ print $NF }' | xargs)"
+expect "  also that of the hash" refused 1062 2 "INSERT INTO t.w (id, b) VALUES (3, 'b')"
+expect "a row without a plain column is still refused" refused 1180 1 "SET binlog_row_image = MINIMAL; UPDATE t.w SET id = 4"
+
 must session_open a 1
 expect_same "a session takes a named lock" 1 "$(session a "SELECT GET_LOCK('mine', 5)")"
 expect_silent "it changes its account" session a "SET SESSION AUTHORIZATION other@localhost"

@@ -166,6 +166,31 @@ static bool has_stored_column(const struct columns *columns)
     return false;
 }
 
+static void mark_column(struct ls_frm *out, size_t column)
+{
+    if (column < LS_COLUMNS_MAX) {
+        out->generated[column / 8] |= (uint8_t)(1U << column % 8);
+    }
+}
+
+/* The hidden columns of the keys USING HASH come last, and have no formula in the file. */
+static void mark_generated(const struct columns *columns, struct ls_frm *out)
+{
+    struct ls_reader r = columns->formulas;
+
+    while (!r.failed && ls_reader_left(&r) > 0) {
+        const unsigned kind = ls_get_u8(&r);
+        const size_t column = ls_get_u16(&r), text = ls_get_u16(&r);
+        (void)ls_get_view(&r, text + ls_get_u8(&r));
+        if (!r.failed && kind <= LS_VCOL_GENERATED_STORED) {
+            mark_column(out, column);
+        }
+    }
+    for (size_t i = 1; i <= out->hash_keys && i <= columns->count; i++) {
+        mark_column(out, columns->count - i);
+    }
+}
+
 static bool is_timestamp(const struct columns *columns, size_t number)
 {
     const uint8_t type = columns->bytes[number * COLUMN_SIZE + COLUMN_TYPE_AT];
@@ -492,6 +517,7 @@ static void note_columns(const struct ls_index *index, uint32_t traits, struct l
     out->traits |= traits;
     out->has_unique = out->has_unique || index->unique;
     out->virtual_indexes += is_virtual;
+    out->hash_keys += (ls_traits_of_index(index) & LS_TRAIT_HASH_KEY) != 0;
     out->traits |= ls_weighted_columns_add(&out->texts, index) ? 0 : LS_TRAIT_INEXACT_KEY;
     for (size_t i = 0; !index->hashed && i < index->part_count; i++) {
         const struct ls_index_part *part = &index->parts[i];
@@ -609,6 +635,7 @@ bool ls_frm_parse(const void *bytes, size_t size, unsigned index_number, struct 
         note_id(&columns, index, i == index_number, &out->id);
         out->traits |= i == 0 && ls_index_serves_as_primary(index) ? LS_TRAIT_PRIMARY_KEY : 0;
     }
+    mark_generated(&columns, out);
     out->has_index = index_number < out->index_count;
     return !r.failed && (!out->has_index || read_name(&r, index_number, out->index.name));
 }

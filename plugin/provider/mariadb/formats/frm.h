@@ -3,6 +3,8 @@
 #ifndef LS_PROVIDER_MARIADB_FORMATS_FRM_H
 #define LS_PROVIDER_MARIADB_FORMATS_FRM_H
 
+#include "plugin/server/constants.h"
+
 #include "certification/traits/links.h"
 #include "certification/traits/traits.h"
 #include "wsrep/base/hash.h"
@@ -34,6 +36,9 @@ struct ls_frm {
     unsigned virtual_indexes; /* those on a virtual column, or USING HASH */
     uint64_t indexed;         /* the set of stored columns that an index has (links.h) */
     uint64_t searched;        /* those that a full-text index has */
+    unsigned hash_keys;
+    uint8_t
+        generated[LS_COLUMNS_MAX / 8]; /* a bit for each generated column, and each key's hash */
     struct ls_index index;
     struct ls_id_column id;
     struct ls_weighted_columns texts;

@@ -24,6 +24,18 @@ static uint64_t harmful_columns(const struct ls_row_event *e)
                : LS_SET_ALL;
 }
 
+/* MariaDB 12.3 leaves generated columns out of every row, and an applier computes them from the
+ * rest.
+ */
+static bool lacks_plain_columns(const struct ls_row_event *e)
+{
+    struct ls_frm frm;
+
+    return ls_new_rows_lack_columns(&e->event, NULL) &&
+           (!ls_frm_read_named(e->schema, e->table, 0, &frm) ||
+            ls_new_rows_lack_columns(&e->event, frm.generated));
+}
+
 /* If an update changes an indexed column, and its event lacks some columns (binlog_row_image), the
  * appliers of MariaDB 11.8 compute an indexed virtual column without these. That includes the
  * hidden column of a key USING HASH. */
@@ -31,8 +43,7 @@ static bool corrupts_index(const struct ls_table_traits *table, const struct ls_
 {
     return e->updates && (ls_series() == NULL || !ls_series()->completes_virtual_columns) &&
            ls_table_has(table, LS_TRAIT_HASH_KEY | LS_TRAIT_VIRTUAL_INDEX) &&
-           ls_new_rows_lack_columns(&e->event) &&
-           ls_update_may_change(&e->map, &e->event, harmful_columns(e));
+           lacks_plain_columns(e) && ls_update_may_change(&e->map, &e->event, harmful_columns(e));
 }
 
 /* Without a primary key, an applier chooses an index by its node's statistics. It finds no row
@@ -55,8 +66,8 @@ static bool drops_old_blobs(const struct ls_table_traits *table, const struct ls
     struct ls_frm frm;
     bool found = false;
 
-    if (e->inserts && ls_table_has(table, LS_TRAIT_VERSIONED) &&
-        ls_new_rows_lack_columns(&e->event) && ls_frm_read_named(e->schema, e->table, 0, &frm)) {
+    if (e->inserts && ls_table_has(table, LS_TRAIT_VERSIONED) && lacks_plain_columns(e) &&
+        ls_frm_read_named(e->schema, e->table, 0, &frm)) {
         const uint16_t column = (uint16_t)frm.row_end;
         ls_row_values_each(&e->map, &e->event,
                            &(struct ls_column_values){&column, 1, true, note_old_version, &found});
