@@ -148,7 +148,9 @@ bool ls_weighted_columns_add(struct ls_weighted_columns *columns, const struct l
     bool has_one = false, fits = true;
 
     for (size_t i = 0; index->unique && !index->hashed && i < index->part_count; i++) {
-        indexed |= ls_set_of_number(index->parts[i].column - 1U);
+        /* A row event can lack a generated column, so any other may have changed it. */
+        indexed |=
+            index->parts[i].generated ? LS_SET_ALL : ls_set_of_number(index->parts[i].column - 1U);
         if (is_weighted(&index->parts[i])) {
             has_one = true;
             fits = add_column(columns, &index->parts[i]) && fits;

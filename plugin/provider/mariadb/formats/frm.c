@@ -522,8 +522,9 @@ static void note_columns(const struct ls_index *index, uint32_t traits, struct l
     for (size_t i = 0; !index->hashed && i < index->part_count; i++) {
         const struct ls_index_part *part = &index->parts[i];
         out->indexed |= part->is_virtual ? 0 : ls_set_of_number(part->column - 1U);
-        out->searched |=
-            (traits & LS_TRAIT_FULLTEXT) != 0 ? ls_set_of_number(part->column - 1U) : 0;
+        if ((traits & LS_TRAIT_FULLTEXT) != 0) { /* a row event can lack a generated column */
+            out->searched |= part->generated ? LS_SET_ALL : ls_set_of_number(part->column - 1U);
+        }
     }
 }
 
