@@ -56,7 +56,7 @@ follows() {
         CREATE FUNCTION $3_f () RETURNS TEXT DETERMINISTIC RETURN found(); CREATE TRIGGER $3 BEFORE INSERT ON $3 FOR EACH ROW SET NEW.c = found()" &&
         has_tables "$3\_v" "$3_v" || return 1
     if has_real_path; then
-        [ "$(both "BEGIN; INSERT INTO $3 VALUES (''); SELECT c FROM $3; ROLLBACK; SELECT c, $3_f() FROM $3_v")" = "$5 $5 $5/$5 $5 $5" ]
+        [ "$(both "BEGIN; INSERT INTO $3 VALUES (''); SELECT c FROM $3; ROLLBACK; SELECT c, t.$3_f() FROM $3_v")" = "$5 $5 $5/$5 $5 $5" ]
     else
         [ "$(last_assigned $((3 - $1)))" = "assigns <$4>" ]
     fi
