@@ -16,7 +16,9 @@ refuses() {
 }
 refuses "a filter of the binary log" "the filter binlog_do_db would keep rows" --binlog_do_db=crm
 refuses "one of replication" "the filter .* would also act" --replicate-wild-ignore-table='t.%'
-refuses "a binary log in InnoDB" "binlog_storage_engine would keep rows" --log-bin --loose-binlog-storage-engine=innodb
+# A series that has this option refuses it before it loads the provider.
+refuses "a binary log in InnoDB" "binlog_storage_engine would keep rows|cannot be used with the --binlog-storage-engine" \
+    --log-bin --loose-binlog-storage-engine=innodb
 cnf=$(node_dir 2)/my.cnf
 printf '[mysqld]\nreplicate_ignore_db = t\n' >>"$cnf"
 refuses "one in the option file" "the filter replicate_ignore_db would also act"

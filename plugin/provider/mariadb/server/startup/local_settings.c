@@ -39,8 +39,8 @@ static enum ls_rc check_filters(const char *lines, struct ls_error *err)
                         name);
 }
 
-/* MariaDB 12.3 starts with both, although its manual excludes that. Its cache then passes a large
- * transaction's events to InnoDB, where the server does not look for the write-set. */
+/* MariaDB 12.3 refuses this at its start, but not when SET GLOBAL wsrep_on loads the provider. Its
+ * cache passes a large transaction's events to InnoDB, where it does not look for the write-set. */
 static enum ls_rc check_binlog_engine(const char *lines, struct ls_error *err)
 {
     char engine[NAME_SIZE] = "", log[PATH_MAX] = "";
