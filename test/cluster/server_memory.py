@@ -86,13 +86,13 @@ def print_program(server):
 
 
 def print_engines(server):
-    """A handlerton comes from my_malloc(), which keeps a block's size two words before it."""
+    """A handlerton comes from my_malloc(), which keeps a block's size two words before it, or three in MariaDB 12.3."""
     for plugin in filter(None, server.words(server.base + server.symbols["hton2plugin"], ENGINES_MAX)):
         name_at, length, *fields = server.words(plugin, PLUGIN_WORDS)
         name = os.pread(server.memory, length, name_at).decode()
         for block in (field for field in fields if "w" in server.mapping(field)[2]):
-            size = server.words(block - 16, 1)[0] & ~7
-            for i, word in enumerate(server.words(block, size // 8) if 256 <= size <= 2048 else ()):
+            size = next((size for size in server.words(block - 24, 2) if 256 <= size <= 2048), 0)
+            for i, word in enumerate(server.words(block, size // 8)):
                 if server.is_code(word):
                     print("engine", name, i, server.show(word))
 
