@@ -17,6 +17,7 @@
 #include "wsrep/os/clock.h"
 #include "wsrep/os/file.h"
 
+#include <stdlib.h>
 #include <string.h>
 
 #define POLL_US 200000
@@ -252,15 +253,33 @@ static enum ls_rc watch_server(struct watch *w, const struct ls_ctl_node *n, str
     return ls_wait_pause(POLL_US, err);
 }
 
+/* Makes the server read the files from which we have its data directory. A --defaults-file that
+ * names none holds only a login, and the server of that directory reads the default files. */
+static void add_file_choice(struct ls_argv *argv)
+{
+    const struct ls_ctl_file_choice *choice = &ls_ctl_file_choice;
+    const char *file = choice->only != NULL ? choice->only : choice->extra;
+    LS_AUTO char *datadir = ls_ctl_server_setting("datadir");
+    LS_AUTO char *path = file != NULL && datadir != NULL ? realpath(file, NULL) : NULL;
+
+    if (path != NULL) {
+        ls_argv_add(argv, "--defaults%s-file=%s", choice->only != NULL ? "" : "-extra", path);
+    }
+    if (choice->suffix != NULL) {
+        ls_argv_add(argv, "--defaults-group-suffix=%s", choice->suffix);
+    }
+}
+
 /* Without a supervisor, nothing else makes the directory of Debian's socket and pid file. The
  * server starts in its data directory, so that a repeated command finds it at once. */
 static enum ls_rc launch_server(struct ls_setup_start *s, bool as_node, struct ls_error *err)
 {
-    LS_AUTO char *user = ls_local_server_user(), *option = ls_ctl_format("--user=%s", user);
-    LS_AUTO char *datadir = ls_ctl_default_datadir();
+    LS_AUTO char *user = ls_local_server_user(), *datadir = ls_ctl_default_datadir();
     LS_AUTO_BY(ls_argv_free) struct ls_argv argv = {};
 
-    ls_argv_add_all(&argv, (const char *[]){"mariadbd", option, NULL});
+    ls_argv_add(&argv, "mariadbd");
+    add_file_choice(&argv);
+    ls_argv_add(&argv, "--user=%s", user);
     if (as_node) {
         ls_start_settings_add(&argv, datadir);
     }

@@ -82,3 +82,11 @@ follower=$!
 timeout 60 cat "$LS_WORK/start" >/dev/null && node_launch 3
 expect "follow starts it" wait "$follower"
 expect_same "  with the copy's rows" 3 "$(rows 3)"
+
+# With systemd, the command would start the machine's unit.
+if [ ! -d /run/systemd/system ]; then
+    must node_stop 3
+    expect "without a start command, it starts the server of its option file" exits_with 0 ctl_local 3 follow --yes
+    LS_PID[3]=$(cat "$(sql 3 "SELECT @@pid_file")")
+    expect_same "  which returns to its own cluster with its rows" 3 "$(rows 3)"
+fi
