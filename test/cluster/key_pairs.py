@@ -77,6 +77,11 @@ class Cluster:
         assert number in (0, DUPLICATE), f"{pair.second}: error {number}"
         return number == DUPLICATE
 
+    def unsent(self, results: list[Future]) -> int:
+        """A removal that has missed a child is rolled back before it is sent. A replay, which waits for the gate, holds
+        back the write-sets after it."""
+        return sum(map(Future.done, results)) + self.count("wsrep_local_send_queue")
+
     def race(self, pairs, may_replay=False):
         """The applier of node2 waits for the gate, so only certification can find a conflict. One pair an index.
 
@@ -88,8 +93,7 @@ class Cluster:
         self.lock.execute("LOCK TABLES gate WRITE")
         self.run("BEGIN", "INSERT INTO gate VALUES ()", *(pair.first for pair in pairs), "COMMIT")
         results = [self.pool.submit(error_of, self.writers[i], pair.second) for i, pair in enumerate(pairs)]
-        # A removal that has missed a child is rolled back before it is sent.
-        while self.count("wsrep_replicated") + may_replay * sum(map(Future.done, results)) < sent + len(pairs):
+        while self.count("wsrep_replicated") + (self.unsent(results) if may_replay else 0) < sent + len(pairs):
             if any(result.done() and result.result() != DEADLOCK for result in results):
                 break
             time.sleep(0.005)
