@@ -89,7 +89,7 @@ struct ls_start_evidence {
     bool confirmed;  /* lockstepctl move: this is the member, wherever it runs now */
     bool moved_here; /* node.moved_to names its new address; a template may say so for a copy */
     struct ls_gtid permit; /* log.discard */
-    /* lockstepctl follow has given up the data that end here, for those of a running cluster. */
+    /* lockstepctl follow discards the data that end here, for those of a running cluster. */
     struct ls_gtid given_up;
     struct ls_start_home home;
     struct ls_gtid position; /* of the database, if grastate.dat vouches for it; else undefined */
@@ -204,7 +204,7 @@ void ls_start_welcomed(const struct ls_start_evidence *ev, const struct ls_start
 void ls_start_admitted(const struct ls_start_evidence *ev, const struct ls_start_answer *answer,
                        struct ls_start_plan *plan);
 
-/* Whether an operator has given up the very data that this start has found. */
+/* Whether an operator has discarded the very data that this start has found. */
 bool ls_start_is_given_up(const struct ls_start_evidence *ev);
 
 /* Whether the log has commits that the database lacks at its position. */

@@ -46,7 +46,7 @@ struct ls_start_peers {
     } inherited[LS_MAX_MEMBERS]; /* the members that do not count yet */
     uint32_t inherited_count;
     bool inherits;      /* there were such members at the start */
-    bool follows;       /* its data are given up for those of a rival, until it is admitted */
+    bool follows;       /* its data are discarded for those of a rival, until it is admitted */
     bool has_met_rival; /* of another cluster state UUID, before it was ever primary */
     bool welcomed;
     uint64_t joined_index;

@@ -108,7 +108,7 @@ static const struct ls_state_file marks[] = {
     [LS_MARK_MOVED] = ROW("lockstep-moved.dat", NODE, WITH_DATABASE, REMOVED, REMOVED),
     /* From [`lockstepctl follow`](start.md#which-cluster) until the node has quorum: a running
        cluster may replace its data */
-    [LS_MARK_GIVEN_UP] = ROW("lockstep-given-up.dat", NODE, WITH_DATABASE, REMOVED, REMOVED),
+    [LS_MARK_GIVEN_UP] = ROW("lockstep-follow.dat", NODE, WITH_DATABASE, REMOVED, REMOVED),
     /* With `wsrep_gtid_mode=ON`: the cluster's GTID domain, for [a full
        outage](start.md#gtids-after-a-full-outage) */
     [LS_MARK_GTID_DOMAIN] =

@@ -24,7 +24,7 @@
  * wait for the arbitrator, which a copy would not.
  *
  * lockstep-moved.dat says that this node is the member, and no copy (rule 16, identity).
- * lockstep-given-up.dat holds the end of the log at which an operator has given this node's data up
+ * lockstep-follow.dat holds the end of the log at which an operator has discarded this node's data
  * for those of a running cluster (rule 74, one cluster of a name).
  *
  * lockstep-differs.dat holds the last DDL mismatch that puts this database in doubt (rule 33,

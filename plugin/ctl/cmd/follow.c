@@ -1,4 +1,4 @@
-/* lockstepctl follow: gives the local node's data up for those of the cluster that runs at its
+/* lockstepctl follow: replaces the local node's data by those of the cluster that runs at its
  * members' addresses (rule 74).
  *
  * The command only leaves a mark. The provider replaces the data when a primary component has
@@ -51,9 +51,10 @@ static enum ls_ctl_exit check_server(struct ls_ctl_node *n)
         return ls_ctl_fail(LS_CTL_FAILED, "%s", n->error);
     }
     if (ls_ctl_has_status(n) && ls_ctl_has_quorum(n)) {
-        return ls_ctl_fail(LS_CTL_REFUSED,
-                           "This node is in a primary component, and nothing was changed. To give "
-                           "that cluster up, stop all its nodes, and repeat the command on each");
+        return ls_ctl_fail(
+            LS_CTL_REFUSED,
+            "This node is in a primary component, and nothing was changed. To "
+            "discard that cluster, stop all its nodes, and repeat the command on each");
     }
     return LS_CTL_OK;
 }
@@ -64,7 +65,7 @@ static enum ls_ctl_exit follow(struct ls_ctl_node *n, const char *datadir, const
     struct ls_error err;
 
     show_plan(position, n->mysql != NULL);
-    if (!ls_ctl_confirm(&code, "Give up the data of %s?", ls_ctl_json_get(position, "node"))) {
+    if (!ls_ctl_confirm(&code, "Discard the data of %s?", ls_ctl_json_get(position, "node"))) {
         return code;
     }
     LS_TRY(check_server(n)); /* the question may have stood for long */
@@ -79,7 +80,7 @@ static enum ls_ctl_exit follow(struct ls_ctl_node *n, const char *datadir, const
     }
     if (rc != LS_OK) {
         if (ls_file_exists(mark)) {
-            ls_ctl_warn("The node still gives its data up, also at its next start. To keep them, "
+            ls_ctl_warn("The node still discards its data, also at its next start. To keep them, "
                         "stop the server and remove %s",
                         mark);
         }

@@ -58,7 +58,7 @@ for i in 2 3; do
     pid=$(node_pid "$i")
     expect "one command makes node$i follow" exits_with 0 ctl_local "$i" follow --yes
     expect_same "  in the same process, with the restored rows" "$pid 3" "$(node_pid "$i") $(rows "$i")"
-    expect "  and only once" test ! -e "$(data_of "$i")/lockstep-given-up.dat"
+    expect "  and only once" test ! -e "$(data_of "$i")/lockstep-follow.dat"
 done
 expect "there is one cluster" cluster_wait_size 3 1 2 3
 
