@@ -1,7 +1,7 @@
 # With server.patches=no, writers of different keys do not conflict, a node follows SET GLOBAL, log_bin gets the setting
 # that it needs, and a power cut of all nodes loses no acknowledged commit.
-# shellcheck shell=bash source=test/cluster/lib.sh
-. "$(dirname "$0")/lib.sh"
+# shellcheck shell=bash source=test/cluster/digests.sh
+. "$(dirname "$0")/digests.sh"
 test_begin
 node_options "server.patches=no"
 must with_plugin
@@ -41,6 +41,8 @@ for default in "UUID()" "RAND()" "NEXTVAL(t.s)"; do
         <<<"$(sql 1 "ALTER TABLE t.texts ADD d CHAR(40) DEFAULT $default" 2>&1)"
 done
 must sql 1 "CREATE TABLE t.drawn (i INT PRIMARY KEY DEFAULT NEXTVAL(t.s), v INT)"
+# The node reads a new table's definition a moment later, which would be the first use of its sequence.
+expect_same "the nodes have the same definitions" none "$(verdict 1)"
 for statement in "INSERT INTO t.drawn VALUES (-1, 0)" "UPDATE t.drawn SET v = IFNULL(LASTVAL(t.s), 7)"; do
     must sql 1 "FLUSH LOCAL TABLES"
     expect "a first use of a sequence does not commit on one node" refused 1213 1 "$statement"
