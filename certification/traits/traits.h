@@ -29,6 +29,8 @@ enum ls_trait {
     LS_TRAIT_DIVIDING_COLUMN = 1 << 15,  /* one that may depend on div_precision_increment */
     LS_TRAIT_SETTING_COLUMN = 1 << 16,   /* one that may depend on any other setting */
     LS_TRAIT_COLLATING_COLUMN = 1 << 17, /* one that names a character set */
+    LS_TRAIT_DATED_COLUMN = 1 << 18,     /* one that reads a column with a date */
+    LS_TRAIT_PARSING_COLUMN = 1 << 19,   /* one that may take a text or a number for a date */
 };
 
 /* The traits of generated columns that may depend on a setting other than the time zone. */
@@ -37,7 +39,8 @@ enum ls_trait {
 
 /* The traits that describe the formulas of generated columns. */
 #define LS_TRAITS_OF_FORMULAS                                                                      \
-    (LS_TRAIT_STORED_COLUMN | LS_TRAIT_ZONED_COLUMN | LS_TRAITS_OF_SETTINGS)
+    (LS_TRAIT_STORED_COLUMN | LS_TRAIT_ZONED_COLUMN | LS_TRAIT_DATED_COLUMN |                      \
+     LS_TRAIT_PARSING_COLUMN | LS_TRAITS_OF_SETTINGS)
 
 /* All zero describes a table of which nothing is known. */
 struct ls_table_traits {

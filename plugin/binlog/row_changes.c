@@ -1,13 +1,14 @@
 /* Compares the two images of each row, and picks values from them. */
 #include "plugin/binlog/row_changes.h"
 
-#include "plugin/binlog/rows.h"
+#include "plugin/binlog/values.h"
 
 #include <stdlib.h>
 
 /* An INSERT or DELETE has its one image in both places. */
 struct row {
     const struct ls_value *before, *after;
+    const struct ls_column *columns;
     uint32_t count;
     enum ls_row_kind kind;
 };
@@ -28,7 +29,7 @@ static bool read_rows(const struct ls_table_map *map, struct ls_rows *rows, row_
         ok = ls_rows_next_image(rows, map, 0, values) &&
              (!updates || ls_rows_next_image(rows, map, 1, after)) &&
              ls_reader_left(&rows->rest) < left &&
-             fn(ctx, &(struct row){values, after, map->count, rows->kind});
+             fn(ctx, &(struct row){values, after, map->columns, map->count, rows->kind});
     }
     free(values);
     return ok;
@@ -91,6 +92,24 @@ bool ls_update_may_change_column(const struct ls_binlog_event *map,
                                  const struct ls_binlog_event *update, uint32_t column)
 {
     return !each_row(map, update, keeps_columns, &(struct columns){column, 1});
+}
+
+static bool has_usual_dates(const void *ctx, const struct row *row)
+{
+    const uint64_t *set = ctx;
+
+    for (uint32_t i = 0, bit = 0; i < row->count; i++, bit += bit < 63) {
+        if ((*set >> bit & 1) != 0 && ls_value_is_odd_date(&row->columns[i], &row->after[i])) {
+            return false;
+        }
+    }
+    return true;
+}
+
+bool ls_new_rows_may_have_odd_date(const struct ls_binlog_event *map,
+                                   const struct ls_binlog_event *event, uint64_t columns)
+{
+    return !each_row(map, event, has_usual_dates, &columns);
 }
 
 bool ls_new_rows_lack_columns(const struct ls_binlog_event *event, const uint8_t *spare)

@@ -13,6 +13,10 @@ bool ls_update_may_change(const struct ls_binlog_event *map, const struct ls_bin
 /* Whether an UPDATE event may change this one column, which is counted from 0. */
 bool ls_update_may_change_column(const struct ls_binlog_event *map,
                                  const struct ls_binlog_event *update, uint32_t column);
+/* Whether a new row of an INSERT or UPDATE event may have a value of ls_value_is_odd_date() in one
+ * of these columns, which are given as above. */
+bool ls_new_rows_may_have_odd_date(const struct ls_binlog_event *map,
+                                   const struct ls_binlog_event *event, uint64_t columns);
 /* Whether the new rows of an INSERT or UPDATE event come without some of their columns. Those in
  * the bitmap `spare`, of LS_COLUMNS_MAX bits, do not count. It may be NULL. */
 bool ls_new_rows_lack_columns(const struct ls_binlog_event *event, const uint8_t *spare);

@@ -102,7 +102,8 @@ static unsigned days_of_month(unsigned year, unsigned month)
 {
     static const uint8_t days[] = {31, 28, 31, 30, 31, 30, 31, 31, 30, 31, 30, 31};
 
-    return days[month - 1] + (month == 2 && year % 4 == 0 && year != 2100);
+    return days[month - 1] +
+           (month == 2 && year % 4 == 0 && (year % 100 != 0 || (year % 400 == 0 && year != 0)));
 }
 
 static void format_timestamp(uint32_t s, bool is_zero, char *out)
@@ -207,6 +208,33 @@ void ls_value_format(const struct ls_column *c, const struct ls_value *v, bool i
         snprintf(out, LS_VALUE_TEXT_SIZE, "%" PRIu64,
                  (c->type == LS_TYPE_BIT ? ls_big_endian : little)(v->bytes, v->size));
     }
+}
+
+bool ls_value_is_odd_date(const struct ls_column *c, const struct ls_value *v)
+{
+    char text[LS_VALUE_TEXT_SIZE];
+    unsigned long year, month, day;
+
+    if (v->state != LS_VALUE_SET || ls_column_class(c) != LS_CLASS_TIME ||
+        c->type == LS_TYPE_TIME || c->type == LS_TYPE_OLD_TIME) {
+        return false;
+    }
+    if (c->type == LS_TYPE_OLD_DATETIME) {
+        const uint64_t digits = little(v->bytes, v->size) / 1000000;
+
+        year = digits / 10000;
+        month = digits / 100 % 100;
+        day = digits % 100;
+    } else {
+        char *at = text;
+
+        format_temporal(c, v, text);
+        year = strtoul(at, &at, 10);
+        month = strtoul(at + 1, &at, 10);
+        day = strtoul(at + 1, NULL, 10);
+    }
+    return month < 1 || month > 12 || day < 1 ||
+           day > days_of_month((unsigned)year, (unsigned)month);
 }
 
 /* The first byte is 0 for a value that is stored as it is. Otherwise it has the method in its upper

@@ -19,6 +19,9 @@ enum ls_value_class ls_column_class(const struct ls_column *c);
 void ls_value_format(const struct ls_column *c, const struct ls_value *v, bool is_unsigned,
                      char out[LS_VALUE_TEXT_SIZE]);
 
+/* Whether it is a date that the calendar lacks, such as 0000-00-00, 2026-00-01 or 2026-02-31. */
+bool ls_value_is_odd_date(const struct ls_column *c, const struct ls_value *v);
+
 /* Makes v the plain value if its column is COMPRESSED. *inflated is for free(). False: corrupt. */
 bool ls_value_inflate(const struct ls_column *c, struct ls_value *v, void **inflated);
 

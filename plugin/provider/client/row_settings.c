@@ -3,6 +3,7 @@
 #include "plugin/provider/client/row_settings.h"
 
 #include "plugin/provider/client/changed_settings.h"
+#include "plugin/provider/client/date_modes.h"
 #include "plugin/provider/ddl/session_settings.h"
 #include "plugin/provider/mariadb/formats/rewrite.h"
 #include "plugin/provider/mariadb/hooks/failed_statement.h"
@@ -154,6 +155,7 @@ void ls_row_settings_note(struct ls_trx *trx, const struct ls_table_traits *tabl
     if (!is_computed(table)) {
         return;
     }
+    ls_date_modes_note(&trx->rows, table);
     if (!ls_failed_statement_cache_size(trx->session, &size)) {
         note_unreadable(&trx->rows, table);
     } else if (size >= trx->sent_size) {

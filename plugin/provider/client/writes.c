@@ -2,6 +2,7 @@
 #include "plugin/provider/client/writes.h"
 
 #include "plugin/provider/client/cut_texts.h"
+#include "plugin/provider/client/date_modes.h"
 #include "plugin/provider/client/fill_values.h"
 #include "plugin/provider/client/row_settings.h"
 #include "plugin/provider/client/taken_back.h"
@@ -78,9 +79,16 @@ static void read_rows(const struct reading *r, const struct ls_row_event *e)
         t->has_rows = true;
         t->traits = ls_table_traits_get(e->schema, e->table);
         w->leaves_innodb |= !ls_table_has(&t->traits, LS_TRAIT_INNODB | LS_TRAIT_SEQUENCE);
+        /* A CREATE TABLE ... SELECT has passed no key, and is still running. */
+        if (!ls_trx_rows_have_table(&r->trx->rows, t->traits.name)) {
+            ls_date_modes_note(&r->trx->rows, &t->traits);
+        }
     }
     if (o->applier_fault == NULL) {
         o->applier_fault = ls_applier_fault(&t->traits, e);
+    }
+    if (o->applier_fault == NULL) {
+        o->applier_fault = ls_date_modes_refusal(&r->trx->rows, &t->traits, e);
     }
     if (o->difference == NULL) {
         o->difference = ls_applier_difference(&t->traits, e);

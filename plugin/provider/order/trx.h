@@ -90,6 +90,7 @@ struct ls_trx_rows {
     struct ls_fill_set removed; /* owned by client/writes.c */
     bool has_secondary_reference;
     bool has_hashed;
+    bool may_have_date_mode;         /* owned by client/date_modes.c */
     struct ls_statement_time *times; /* owned by client/cascade_times.c */
     size_t time_count, time_capacity;
     struct ls_trx_settings *settings; /* owned by client/row_settings.c */

@@ -17,6 +17,7 @@
 #include "plugin/sql/functions.h"
 #include "wsrep/base/cursor.h"
 
+#include <ctype.h>
 #include <string.h>
 #include <strings.h>
 
@@ -198,6 +199,14 @@ static bool is_timestamp(const struct columns *columns, size_t number)
     return type == LS_MYSQL_TYPE_TIMESTAMP || type == LS_MYSQL_TYPE_TIMESTAMP2;
 }
 
+static bool has_date(const struct columns *columns, size_t number)
+{
+    const uint8_t type = columns->bytes[number * COLUMN_SIZE + COLUMN_TYPE_AT];
+
+    return is_timestamp(columns, number) || type == LS_MYSQL_TYPE_NEWDATE ||
+           type == LS_MYSQL_TYPE_DATETIME || type == LS_MYSQL_TYPE_DATETIME2;
+}
+
 static bool has_before(const char *start, const char *at, const char *words)
 {
     const size_t len = strlen(words);
@@ -224,32 +233,84 @@ static bool is_tested_for_null(const char *start, const char *end, const char *o
             (has_before(start, open, " and ") && !may_be_bound));
 }
 
-/* The server writes a formula with its functions in lower case, and each name in backticks. */
+/* Finds the next column whose value a formula reads, from *at on. Returns its number from 1, or 0
+ * at the end. The server writes each name in backticks. */
+static size_t next_operand(const struct columns *columns, struct ls_piece formula, const char **at)
+{
+    const char *start = formula.data, *end = start + formula.len, *open, *close;
+
+    while ((open = memchr(*at, '`', (size_t)(end - *at))) != NULL &&
+           (close = memchr(open + 1, '`', (size_t)(end - open - 1))) != NULL) {
+        char name[COLUMN_NAME_SIZE] = "";
+
+        if (close - open <= COLUMN_NAME_SIZE) {
+            memcpy(name, open + 1, (size_t)(close - open - 1));
+        }
+        *at = close;
+        const size_t number = find_column(columns, name);
+        if (number != 0 && !is_tested_for_null(start, end, open, close)) {
+            return number;
+        }
+    }
+    return 0;
+}
+
+/* The server writes a formula with its functions in lower case. */
 static bool reads_zone(const struct columns *columns, const char *text, size_t len)
 {
     static const char *const functions[] = {"unix_timestamp(", "from_unixtime("};
-    const char *start = text, *end = text + len, *open, *close;
+    const char *at = text;
 
     for (size_t i = 0; i < sizeof(functions) / sizeof(functions[0]); i++) {
         if (memmem(text, len, functions[i], strlen(functions[i])) != NULL) {
             return true;
         }
     }
-    for (; (open = memchr(text, '`', (size_t)(end - text))) != NULL &&
-           (close = memchr(open + 1, '`', (size_t)(end - open - 1))) != NULL;
-         text = close) {
-        char name[COLUMN_NAME_SIZE] = "";
-
-        if (close - open <= COLUMN_NAME_SIZE) {
-            memcpy(name, open + 1, (size_t)(close - open - 1));
-        }
-        const size_t number = find_column(columns, name);
-        if (number != 0 && is_timestamp(columns, number - 1) &&
-            !is_tested_for_null(start, end, open, close)) {
+    for (size_t number; (number = next_operand(columns, (struct ls_piece){text, len}, &at)) != 0;) {
+        if (is_timestamp(columns, number - 1)) {
             return true;
         }
     }
     return false;
+}
+
+/* Each function, cast and operator of dates has one of these in its name. */
+static bool computes_with_dates(struct ls_piece formula)
+{
+    static const char *const parts[] = {"date", "time",     "year",    "quarter", "month",
+                                        "week", "day",      "hour",    "minute",  "second",
+                                        "_tz",  "interval", "to_char", "trunc"};
+
+    for (struct ls_lexer s = ls_lexer_begin(&(struct ls_sql_text){formula.data, formula.len, 0});
+         s.size > 0; ls_lexer_next(&s)) {
+        for (size_t i = 0; islower((unsigned char)*s.at) && i < sizeof(parts) / sizeof(parts[0]);
+             i++) {
+            if (memmem(s.at, s.size, parts[i], strlen(parts[i])) != NULL) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
+/* Adds the columns with a date that the formula of this column reads to *dated. */
+static uint32_t traits_of_dates(const struct columns *columns, size_t column,
+                                struct ls_piece formula, uint64_t *dated)
+{
+    const char *at = formula.data;
+    bool reads_date = false, reads_other = false;
+
+    for (size_t number; (number = next_operand(columns, formula, &at)) != 0;) {
+        if (has_date(columns, number - 1)) {
+            *dated |= ls_set_of_number(number - 1);
+            reads_date = true;
+        } else {
+            reads_other = true;
+        }
+    }
+    const bool parses =
+        reads_other && (reads_date || has_date(columns, column) || computes_with_dates(formula));
+    return (reads_date ? LS_TRAIT_DATED_COLUMN : 0) | (parses ? LS_TRAIT_PARSING_COLUMN : 0);
 }
 
 /* A function that is not known to be pure may read any setting. */
@@ -272,7 +333,7 @@ static uint32_t settings_read_by(const char *text, size_t len)
 }
 
 /* Returns what the generated columns may read of a session. */
-static uint32_t traits_of_formulas(const struct columns *columns)
+static uint32_t traits_of_formulas(const struct columns *columns, uint64_t *dated)
 {
     struct ls_reader r = columns->formulas;
     uint32_t traits = 0;
@@ -287,6 +348,7 @@ static uint32_t traits_of_formulas(const struct columns *columns)
             const bool is_zoned = is_timestamp(columns, column) || reads_zone(columns, text, len);
 
             traits |= settings_read_by(text, len) | (is_zoned ? LS_TRAIT_ZONED_COLUMN : 0);
+            traits |= traits_of_dates(columns, column, (struct ls_piece){text, len}, dated);
         }
     }
     return traits;
@@ -624,7 +686,7 @@ bool ls_frm_parse(const void *bytes, size_t size, unsigned index_number, struct 
     out->traits = columns.traits | (ls_frm_is_of_other_engine(bytes, size) ? 0 : LS_TRAIT_INNODB);
     out->traits |= (header[CHOICES_AT] & SEQUENCE_BITS) == SEQUENCE_YES ? LS_TRAIT_SEQUENCE : 0;
     out->traits |= has_stored_column(&columns) ? LS_TRAIT_STORED_COLUMN : 0;
-    out->traits |= traits_of_formulas(&columns);
+    out->traits |= traits_of_formulas(&columns, &out->dated);
     for (unsigned i = 0; i < out->index_count; i++) {
         struct ls_index *index = i == index_number ? &out->index : &other;
         uint32_t traits = 0;

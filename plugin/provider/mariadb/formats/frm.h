@@ -36,6 +36,7 @@ struct ls_frm {
     unsigned virtual_indexes; /* those on a virtual column, or USING HASH */
     uint64_t indexed;         /* the set of stored columns that an index has (links.h) */
     uint64_t searched;        /* those that a full-text index has */
+    uint64_t dated;           /* the set of columns with a date that a generated column reads */
     unsigned hash_keys;
     uint8_t
         generated[LS_COLUMNS_MAX / 8]; /* a bit for each generated column, and each key's hash */
