@@ -82,9 +82,10 @@ const char *ls_date_modes_refusal(const struct ls_trx_rows *rows,
          !ls_new_rows_may_have_odd_date(&e->map, &e->event, frm.dated))) {
         return NULL;
     }
-    return ls_variables_can_show()
-               ? NO_CHANGE "reads a zero or invalid date, " IN_OTHER_MODE
-                           "Give the row a valid date or NULL, or repeat the statement without those"
-               : NO_CHANGE "reads a zero or invalid date, and without patches (server.patches) this "
-                           "node cannot see the session's sql_mode. Give the row a valid date or NULL";
+    return ls_variables_can_show() ? NO_CHANGE
+               "reads a zero or invalid date, " IN_OTHER_MODE
+               "Give the row a valid date or NULL, or repeat the statement without those"
+                                   : NO_CHANGE
+               "reads a zero or invalid date, and without patches (server.patches) this "
+               "node cannot see the session's sql_mode. Give the row a valid date or NULL";
 }

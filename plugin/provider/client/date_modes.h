@@ -13,6 +13,7 @@ struct ls_trx_rows;
 void ls_date_modes_note(struct ls_trx_rows *rows, const struct ls_table_traits *table);
 /* Returns the client's error for the rows of this event, or NULL if they are safe. */
 const char *ls_date_modes_refusal(const struct ls_trx_rows *rows,
-                                  const struct ls_table_traits *table, const struct ls_row_event *e);
+                                  const struct ls_table_traits *table,
+                                  const struct ls_row_event *e);
 
 #endif

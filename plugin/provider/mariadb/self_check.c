@@ -115,6 +115,7 @@ static int run_server(const char *folder, const char *provider, unsigned sets, c
                                 "--user=root", /* any other user stays itself */
                                 "--skip-networking",
                                 "--skip-grant-tables",
+                                "--skip-ssl", /* MariaDB 11.4 would take seconds to make a key */
                                 "--socket=check.sock",
                                 "--pid-file=check.pid",
                                 "--log-bin=check",

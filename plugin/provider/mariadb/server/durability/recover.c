@@ -141,8 +141,9 @@ static bool has_position(const char *output)
 static int run_child(char **args, size_t count, const struct ls_recover_job *job)
 {
     /* Relative to the data directory: a socket's path has 107 bytes at most. The child writes no
-     * pid file, and that option must stay: a log_bin without a name is named after it. */
-    static const char *const own[] = {"--disable-log-error", "--skip-networking",
+     * pid file, and that option must stay: a log_bin without a name is named after it. For TLS,
+     * MariaDB 11.4 would take seconds to make a key. */
+    static const char *const own[] = {"--disable-log-error", "--skip-networking", "--skip-ssl",
                                       "--socket=lockstep-recovery.sock"};
     const size_t own_count = sizeof(own) / sizeof(own[0]);
     const char **argv =
