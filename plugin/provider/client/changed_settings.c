@@ -332,13 +332,17 @@ static void drop_gtid(void)
     (void)ls_own_session_query_here("SET gtid_seq_no = 0, gtid_domain_id = DEFAULT", NULL, NULL);
 }
 
+void ls_changed_settings_catch_up(const char *text, size_t len)
+{
+    drop_gtid();
+    read_path(text, len);
+}
+
 /* A program hides the text that has called it. Under LOCK TABLES no statement reports a lock. */
 void ls_changed_settings_begin(const char *text, size_t len)
 {
     const uint32_t for_any = set_in(text, len, false, LS_SET_PROGRAM | LS_SET_STATEMENT);
 
-    drop_gtid();
-    read_path(text, len);
     add_to_session(for_any & TIME_LIMIT);
     if ((for_any & ~TIME_LIMIT) != 0) {
         struct ls_lexer s = ls_lexer_begin(&(struct ls_sql_text){text, len, 0});

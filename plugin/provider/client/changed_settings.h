@@ -12,6 +12,9 @@
 
 /* Before one or several statements. */
 void ls_changed_settings_begin(const char *text, size_t len);
+/* The same, if the server has yet to answer: it may run a query on the connection. At another time,
+ * as after a prepare in the binary protocol, that would make the server send an answer too many. */
+void ls_changed_settings_catch_up(const char *text, size_t len);
 /* Its statement has locked a table with these traits. Returns the client's error, or NULL. */
 const char *ls_changed_settings_lock(unsigned long long query_id, uint32_t traits, bool writes);
 /* After a statement. */

@@ -443,12 +443,14 @@ void lockstep_guard_text_v1(enum lockstep_text_event event, const char *text, si
     }
     switch (event) {
     case LOCKSTEP_TEXT_QUERY:
+        ls_changed_settings_catch_up(text, len);
         ls_audited_parser_begin(&sql);
         break;
     case LOCKSTEP_TEXT_PREPARE:
         ls_audited_parser_prepare(&sql);
         break;
     case LOCKSTEP_TEXT_EXECUTE:
+        ls_changed_settings_catch_up(text, len);
         ls_audited_parser_execute(&sql);
         break;
     }
