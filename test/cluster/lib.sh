@@ -218,6 +218,9 @@ ends_within() { wait_until "$1" node_is_dead "$2"; }
 # refused ERRNO NODE STATEMENT: the server answers with that error.
 refused() { sql "$2" "$3" 2>&1 | grep -q "^ERROR $1 "; }
 
+# has_patches: the tests were not started with PATCHES=no.
+has_patches() { [ "${LOCKSTEP_SERVER_PATCHES:-}" != no ]; }
+
 # load_start NAME NODE TABLE: inserts one row after the other until load_stop, and writes down the
 # key of each row that the server acknowledged, with LOAD_GTIDS set the place of its write-set in the
 # order behind it. The table has a primary key k VARCHAR(40). Errors are kept, too. It reconnects

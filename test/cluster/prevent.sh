@@ -5,7 +5,6 @@
 # shellcheck source=test/cluster/ctl.sh
 . "$(dirname "$0")/ctl.sh"
 
-has_patches() { [ "${LOCKSTEP_SERVER_PATCHES:-}" != no ]; }
 run() { client "$1" --default-character-set=utf8mb4 --batch --skip-column-names t <<<"$2;"; }
 is_equal() { ctl_exits 0 1 verify "t.$1"; }
 differs() { ctl_exits 1 1 verify "t.$1" && ctl_said "table t.$1: "; }

@@ -34,11 +34,15 @@ for level in "READ COMMITTED" "REPEATABLE READ" SERIALIZABLE; do
     expect_same "  both rows are of the first transaction" "1,1 1,1" "$(rows 1) $(rows 2)"
 
     # Only a streaming transaction has uncommitted rows on other nodes.
-    start_over "$level" OFF
-    must succeeds a "SET wsrep_trx_fragment_size=1; BEGIN; UPDATE t.r SET v = 9"
-    must wait_until 20 eval "[ \"\$(sql 2 'SET SESSION TRANSACTION ISOLATION LEVEL READ UNCOMMITTED; $both')\" = 9,9 ]"
-    expect_same "$level: no dirty read" 0,0 "$(session b "$both")"
-    must succeeds a "ROLLBACK; SET wsrep_trx_fragment_size=0"
+    if has_patches; then
+        start_over "$level" OFF
+        must succeeds a "SET wsrep_trx_fragment_size=1; BEGIN; UPDATE t.r SET v = 9"
+        must wait_until 20 eval "[ \"\$(sql 2 'SET SESSION TRANSACTION ISOLATION LEVEL READ UNCOMMITTED; $both')\" = 9,9 ]"
+        expect_same "$level: no dirty read" 0,0 "$(session b "$both")"
+        must succeeds a "ROLLBACK; SET wsrep_trx_fragment_size=0"
+    else
+        expect "$level: no stream without patches" refused 1231 1 "SET wsrep_trx_fragment_size=1"
+    fi
 
     # Each transaction reads both rows and writes one. The second is ordered before its node has applied the first.
     start_over "$level" ON

@@ -28,11 +28,15 @@ must run 1 "CREATE TABLE texts (a CHAR(1) CHARACTER SET utf8mb4); ALTER TABLE te
 expect_same "a character set without a collation" "$(definition 1 texts && definition 1 converted)" \
     "$(definition 2 texts && definition 2 converted)"
 parts="(id INT PRIMARY KEY) PARTITION BY HASH (id) PARTITIONS 3 SELECT"
-must run 1 "CREATE TABLE parts $parts seq id FROM seq_1_to_50; INSERT INTO parts VALUES (0); CREATE TABLE no_rows $parts 1 id LIMIT 0"
-expect_same "CREATE TABLE with partitions and a SELECT" "51 0" \
-    "$(run 2 "SET wsrep_sync_wait = 1; SELECT COUNT(*) FROM parts; SELECT COUNT(*) FROM no_rows" | paste -sd ' ')"
-must run 1 "CREATE OR REPLACE TABLE parts $parts id FROM times"
-expect_same "  also with OR REPLACE" 3 "$(run 2 "SET wsrep_sync_wait = 1; SELECT COUNT(*) FROM parts")"
+if has_patches; then
+    must run 1 "CREATE TABLE parts $parts seq id FROM seq_1_to_50; INSERT INTO parts VALUES (0); CREATE TABLE no_rows $parts 1 id LIMIT 0"
+    expect_same "CREATE TABLE with partitions and a SELECT" "51 0" \
+        "$(run 2 "SET wsrep_sync_wait = 1; SELECT COUNT(*) FROM parts; SELECT COUNT(*) FROM no_rows" | paste -sd ' ')"
+    must run 1 "CREATE OR REPLACE TABLE parts $parts id FROM times"
+    expect_same "  also with OR REPLACE" 3 "$(run 2 "SET wsrep_sync_wait = 1; SELECT COUNT(*) FROM parts")"
+else
+    expect "CREATE TABLE with partitions and a SELECT is refused without patches" is_refused 1 "CREATE TABLE parts $parts seq id FROM seq_1_to_50" ""
+fi
 
 say "  refused"
 must filled keyed
