@@ -330,6 +330,9 @@ void ls_ctl_chunk_rows(struct ls_ctl_buf *sql, const struct ls_ctl_layout *t,
     ls_ctl_chunk_from(sql, t);
     ls_ctl_buf_add(sql, " WHERE ");
     ls_ctl_chunk_where(sql, t, after, through);
+    if (t->skips_empty_periods) {
+        ls_ctl_buf_sql(sql, " AND `%s` < `%s`", t->row_start, t->row_end);
+    }
 }
 
 void ls_ctl_key_where(struct ls_ctl_buf *sql, const struct ls_ctl_layout *t,

@@ -30,6 +30,8 @@ struct ls_ctl_layout {
 
     /* See ls_ctl_layout_add_history(): the names of the period's columns, or NULL. */
     const char *row_start, *row_end;
+    /* With these: ranges lack the versions that end when they begin, which no INSERT can write. */
+    bool skips_empty_periods;
 };
 
 /* A value of the key. {0} is no bound: the start or the end of the table. */

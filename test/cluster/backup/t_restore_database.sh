@@ -114,7 +114,6 @@ for wrong in 'flims.*' 'flims.film'; do
     expect "before anything is copied" eval "ctl_said 'there was no .*lacks it, and no statement' && ! grep -q Copying '$LS_WORK/ctl.err'"
 done
 for wrong in 'films.f*' '*.*' '*' 'fil*.*'; do expect "$wrong is no pattern" restores 2 --table "$wrong"; done
-expect "a database gets no other name" restores 2 --table 'films.*' --as 'old.*'
 expect "the server's own is refused" restores 4 --table 'mysql.*'
 expect "so is a table beside its database" restores 4 --table 'films.*' --table films.film
 expect "a dry run" restores 0 --table 'films.*' --dry-run
@@ -134,7 +133,8 @@ expect_same "the programs work" "1 4 F09F9880 àé" \
 expect "the sequence goes on" [ "$(on_second "SELECT NEXTVAL(films.tickets) > MAX(id) FROM films.rental")" = 1 ]
 
 say "  what exists, and what cannot come back"
-must sql 1 "USE films; CREATE TABLE versions (id INT PRIMARY KEY) WITH SYSTEM VERSIONING; CREATE VIEW of_versions AS SELECT * FROM versions;
+must sql 1 "USE films; CREATE TABLE versions (id INT PRIMARY KEY, s BIGINT UNSIGNED AS ROW START, e BIGINT UNSIGNED AS ROW END,
+    PERIOD FOR SYSTEM_TIME (s, e)) WITH SYSTEM VERSIONING; CREATE VIEW of_versions AS SELECT * FROM versions;
     CREATE EVENT missed ON SCHEDULE AT NOW() + INTERVAL 4 SECOND DO INSERT INTO aux VALUES ()"
 must commits_mistake "USE films; DROP EVENT missed; DROP VIEW of_versions, a_top; DROP TABLE versions, payment, rental; DROP FUNCTION tally;
     DELETE FROM aux; CREATE OR REPLACE VIEW cycle_c AS SELECT 2 AS two; CREATE TABLE newer (id INT PRIMARY KEY)"

@@ -1,4 +1,4 @@
-# A restore gives a table the values that SHOW CREATE TABLE does not print, and names the history and the rows that it cannot bring back.
+# A restore gives a table the values that SHOW CREATE TABLE does not print, and names the rows that it cannot bring back.
 . "$(dirname "$0")/lib.sh"
 . "$(dirname "$0")/ctl.sh"
 . "$(dirname "$0")/backup.sh"
@@ -42,16 +42,15 @@ must sql 1 "DROP DATABASE shop"
 mistake=$(status 1 wsrep_last_committed)
 must archive_all 1
 
-expect "the database is restored, but for one table" exits_with 1 connected 1 restore "$LS_WORK/archive" --before "$mistake" --yes --json --table 'shop.*'
-expect "which is versioned" ctl_json '[o["name"] for o in j["not_restored"]] == ["shop.versions"]'
-expect "and needs its history dumped" ctl_said "dump it from there with --dump-history"
+expect "the database is restored" exits_with 0 connected 1 restore "$LS_WORK/archive" --before "$mistake" --yes --json --table 'shop.*'
+expect_same "with its history" "$versions" "$(history_on 2)"
 expect_same "members, defaults and expressions are exact" "$before" "$(behaviour 2)"
 
 must restores_to 0 3 --before "$mistake"
 must node_start 3 --wsrep-new-cluster
 must eval "mariadb-dump --no-defaults --user=root --socket='$(node_dir 3)/sock' --skip-add-locks --dump-history shop versions >'$LS_WORK/versions.sql'"
 must client 1 shop <"$LS_WORK/versions.sql"
-expect_same "that way brings all versions to the other node" "$versions" "$(history_on 2)"
+expect_same "a dump from a restored copy also brings all versions to the other node" "$versions" "$(history_on 2)"
 
 must ctl_exits 0 1 set cluster.other_engines=keep
 must eventually sql 1 "CREATE TABLE shop.local (id INT PRIMARY KEY) ENGINE=MyISAM"

@@ -28,7 +28,6 @@ CREATE TABLE items (id INT PRIMARY KEY, `order` INT, FOREIGN KEY (`order`) REFER
 CREATE TABLE `odd ``.name` (id INT PRIMARY KEY, f FLOAT, d DOUBLE, b BIT(64), e ENUM('2', '1'), s SET('a', 'b'), y YEAR, at TIMESTAMP(6) NULL,
     day DATE, l VARCHAR(9) CHARSET latin1, w TEXT CHARSET utf16, raw LONGBLOB, g POINT, ip INET6, u UUID, j JSON, hidden INT INVISIBLE DEFAULT 1,
     twice INT AS (id * 2) STORED);
-CREATE TABLE versions (id INT PRIMARY KEY) WITH SYSTEM VERSIONING;
 SET sql_mode = 'NO_AUTO_VALUE_ON_ZERO,ANSI_QUOTES';
 INSERT INTO customers VALUES (1);
 INSERT INTO orders SELECT seq, 1, NULL, seq FROM seq_0_to_2499;
@@ -55,7 +54,6 @@ expect "--yes alone overwrites nothing" restores 4 --table shop.orders
 expect "nor does a dry run" restores 0 --table shop.orders --replace --dry-run
 expect "a table that did not exist is refused" restores 4 --table shop.orders --table shop.item --replace
 expect "by name" ctl_said "there was no table"
-expect "so is one whose history would be lost" restores 4 --table shop.versions --replace
 must sql 1 "USE shop; ALTER TABLE orders ADD code INT UNIQUE; CREATE TABLE newer (id INT PRIMARY KEY, FOREIGN KEY (id) REFERENCES orders (code))"
 expect "and one that a newer foreign key would not fit" restores 4 --table shop.orders --replace
 expect "which is named" ctl_said "does not fit the restored"

@@ -64,9 +64,35 @@ static void test_table(void **state)
     }
 }
 
+static void test_database(void **state)
+{
+    static const struct {
+        struct ls_restore_database_facts facts;
+        const char *refusal;
+    } rows[] = {
+        {{"d", .as = "e"}, nullptr},
+        {{"d", .as = "e", .suspect = true}, nullptr},
+        {{"d", .as = "e", .as_has_objects = true, .replace = true}, nullptr},
+        {{"d", .as = "e", .as_has_objects = true}, "e exists"},
+        {{"d", .as = "sys", .replace = true}, "sys is the server's"},
+        {{"mysql", .as = "e"}, "mysql is the server's"},
+    };
+
+    for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
+        struct ls_error err = {};
+        enum ls_rc rc = ls_restore_plan_database(&rows[i].facts, &err);
+
+        if (rows[i].refusal != NULL ? rc == LS_OK || strstr(err.text, rows[i].refusal) == NULL
+                                    : rc != LS_OK) {
+            fail_msg("row %zu: '%s'", i, err.text);
+        }
+    }
+}
+
 int main(void)
 {
-    const struct CMUnitTest tests[] = {cmocka_unit_test(test_dir), cmocka_unit_test(test_table)};
+    const struct CMUnitTest tests[] = {cmocka_unit_test(test_dir), cmocka_unit_test(test_table),
+                                       cmocka_unit_test(test_database)};
 
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

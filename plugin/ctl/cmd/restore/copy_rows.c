@@ -3,6 +3,7 @@
 
 #include "plugin/ctl/cli/interrupt.h"
 #include "plugin/ctl/cli/output.h"
+#include "plugin/ctl/cmd/restore/versions.h"
 #include "wsrep/base/alloc.h"
 
 #include <stdlib.h>
@@ -34,29 +35,37 @@ struct transfer {
     struct ls_ctl_node *to;
     struct form *forms;
     size_t count;
+    const char *current_end; /* not NULL: the last column ends a version's period */
     struct ls_ctl_buf select, insert, batch, row;
     int64_t sent, batched;
 };
 
+static void add_column(struct transfer *t, const char *name, struct form form)
+{
+    const char *comma = t->count > 0 ? ", " : "";
+
+    t->forms[t->count++] = form;
+    ls_ctl_buf_sql(&t->select, "%sCAST(`%s` AS %s)", comma, name, form.cast);
+    ls_ctl_buf_sql(&t->insert, "%s`%s`", comma, name);
+}
+
 static void prepare(struct transfer *t, const struct ls_ctl_layout *table, const char *db,
                     const char *name)
 {
-    t->forms = ls_alloc((table->columns.count + 1) * sizeof(*t->forms));
+    t->forms = ls_alloc((table->columns.count + 2) * sizeof(*t->forms));
     ls_ctl_buf_add(&t->select, "SELECT ");
     ls_ctl_buf_sql(&t->insert, "INSERT INTO `%s`.`%s` (", db, name);
-    for (size_t i = 0; i < table->columns.count; i++) {
-        const struct ls_table_column *c = &table->columns.at[i];
-        const char *comma = t->count > 0 ? ", " : "";
-
+    LS_EACH_COLUMN(c, &table->columns)
+    {
         if (!c->generated) {
-            t->forms[t->count] = form_of(c);
-            ls_ctl_buf_sql(&t->select, "%sCAST(`%s` AS %s)", comma, c->name,
-                           t->forms[t->count++].cast);
-            ls_ctl_buf_sql(&t->insert, "%s`%s`", comma, c->name);
+            add_column(t, c->name, form_of(c));
         }
     }
-    ls_ctl_buf_add(&t->select, " FROM ");
-    ls_ctl_chunk_from(&t->select, table);
+    if (table->row_start != NULL) {
+        add_column(t, table->row_start, (struct form){"CHAR", "'", "'"});
+        add_column(t, table->row_end, (struct form){"CHAR", "'", "'"});
+    }
+    ls_ctl_chunk_rows(&t->select, table, NULL, NULL);
     ls_ctl_buf_add(&t->insert, ") VALUES ");
 }
 
@@ -108,6 +117,10 @@ static bool add_row(struct transfer *t, MYSQL_ROW row, const unsigned long *size
 
     t->row.size = 0;
     for (size_t i = 0; i < t->count; i++) {
+        if (i + 1 == t->count && t->current_end != NULL && ls_versions_is_current_end(row[i])) {
+            ls_ctl_buf_add(&t->row, ",'%s'", t->current_end);
+            continue;
+        }
         if (sizes[i] > BATCH_BYTES && strcmp(t->forms[i].cast, "BINARY") == 0) {
             ls_ctl_buf_add(&t->row, "%s@v%zu", i > 0 ? "," : "", i);
             has_variables = true;
@@ -174,10 +187,14 @@ enum ls_rc ls_transfer_rows(struct ls_ctl_node *from, const struct ls_ctl_layout
         return ls_error_set(err, LS_E_IO, "cannot read the restored %s: %.300s", table->name,
                             from->error);
     }
+    if (table->row_start != NULL) {
+        t.current_end = ls_versions_current_end(to);
+        LS_TRY(ls_check_query(t.current_end != NULL, to, err));
+    }
     *rows = wanted.rows;
     prepare(&t, table, db, name);
     enum ls_rc rc = send_rows(&t, from, table->name, wanted.rows, err);
-    if (rc == LS_OK && (!ls_ctl_layout_read(to, db, name, &copy) ||
+    if (rc == LS_OK && (!ls_versions_layout(to, db, name, &copy, NULL) ||
                         !ls_ctl_chunk_sum(to, &copy, NULL, NULL, &found))) {
         rc = ls_error_set(err, LS_E_IO, "cannot check the copy of %s: %.300s", table->name,
                           to->error);

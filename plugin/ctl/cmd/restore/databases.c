@@ -3,7 +3,7 @@
 
 #include "plugin/ctl/cli/moment.h"
 #include "plugin/ctl/cli/output.h"
-#include "plugin/ctl/schema/chunks.h"
+#include "plugin/ctl/cmd/restore/versions.h"
 
 #include <string.h>
 
@@ -21,6 +21,11 @@ void ls_databases_settle(json_t *o, const char *reason)
 {
     json_object_set_new(o, "outcome", json_string(reason == NULL ? RESTORED : LEFT_OUT));
     json_object_set_new(o, "reason", ls_ctl_json_text(reason));
+}
+
+bool ls_databases_is_left_out(const json_t *o)
+{
+    return ls_ctl_json_is(o, "outcome", LEFT_OUT);
 }
 
 bool ls_databases_needs_table(const json_t *o)
@@ -44,6 +49,11 @@ enum ls_rc ls_databases_add(struct ls_databases *d, const char *db, struct ls_er
     if (!ls_object_is(json_array_get(objects, 0), "database")) {
         return ls_error_set(err, LS_E_INVAL, "there was no database %s at that point", db);
     }
+    LS_EACH_JSON (o, objects) {
+        if (d->servers.renaming != NULL) {
+            json_object_set_new(o, "db", ls_ctl_json_text(d->servers.renaming->to));
+        }
+    }
     json_array_extend(d->objects, objects);
     return LS_OK;
 }
@@ -64,12 +74,12 @@ static enum ls_rc list_present(const struct ls_databases *d, json_t *present, st
 
 /* ---- what exists ---- */
 
-static bool read_sum(struct ls_ctl_node *n, const json_t *table, struct ls_ctl_sum *sum)
+static bool read_sum(struct ls_ctl_node *n, const char *db, const json_t *table,
+                     struct ls_ctl_sum *sum)
 {
     LS_AUTO_BY(ls_ctl_layout_free) struct ls_ctl_layout layout = {};
 
-    if (!ls_ctl_layout_read(n, ls_ctl_json_get(table, "db"), ls_ctl_json_get(table, "name"),
-                            &layout)) {
+    if (!ls_versions_layout(n, db, ls_ctl_json_get(table, "name"), &layout, NULL)) {
         return false;
     }
     return ls_ctl_chunk_sum(n, &layout, NULL, NULL, sum);
@@ -79,7 +89,8 @@ static bool has_same_rows(struct ls_object_servers s, const json_t *table)
 {
     struct ls_ctl_sum then, now;
 
-    return read_sum(s.from, table, &then) && read_sum(s.to, table, &now) &&
+    return read_sum(s.from, ls_ctl_json_get(table, "old_db"), table, &then) &&
+           read_sum(s.to, ls_ctl_json_get(table, "db"), table, &now) &&
            ls_ctl_sum_same(&then, &now);
 }
 
@@ -93,10 +104,14 @@ static void judge_existing(const struct ls_databases *d, json_t *o, const json_t
     if (ls_object_is(o, "trigger")) {
         return;
     }
-    if (!(is_table && d->replace) && ls_object_is_same(d->servers, o, now) &&
+    /* A copy is written anew, since an equal text may lead to the original, or be enabled. */
+    const bool is_copied = d->servers.renaming != NULL && may_replace;
+    const bool replaces = d->replace || (is_copied && ls_object_is(o, "database"));
+
+    if (!((is_table || is_copied) && replaces) && ls_object_is_same(d->servers, o, now) &&
         (!is_table || has_same_rows(d->servers, o))) {
         json_object_set_new(o, "outcome", json_string(PRESENT));
-    } else if (may_replace && d->replace) {
+    } else if (may_replace && replaces) {
         json_object_set_new(o, "replaces", json_true());
     } else {
         LS_AUTO char *reason =
@@ -159,7 +174,7 @@ static bool awaits_view(const struct ls_databases *d, const json_t *view)
         LS_AUTO_BUF struct ls_ctl_buf name = {};
 
         if (other != view && ls_object_is(other, "view") && is_pending(other)) {
-            ls_ctl_buf_sql(&name, "`%s`.`%s`", ls_ctl_json_get(other, "db"),
+            ls_ctl_buf_sql(&name, "`%s`.`%s`", ls_ctl_json_get(other, "old_db"),
                            ls_ctl_json_get(other, "name"));
             if (strstr(ls_ctl_json_get(view, "query"), name.text) != NULL) {
                 return true;
@@ -213,6 +228,12 @@ static void create_event(const struct ls_databases *d, json_t *o)
     if (!create(d, o)) {
         return;
     }
+    if (d->servers.renaming != NULL) { /* it is not meant to run */
+        if (is_over) {
+            json_object_set_new(o, "is_reworded", json_true());
+        }
+        return;
+    }
     if (is_over && (has_missed || !ls_ctl_json_is(o, "on_completion", "PRESERVE"))) {
         ls_databases_settle(o, "its schedule has ended, so it is there as a disabled event with ON "
                                "COMPLETION PRESERVE. Give it a new schedule, or drop it");
@@ -231,7 +252,7 @@ static enum ls_rc check_objects(const struct ls_databases *d, struct ls_error *e
     LS_EACH_JSON (o, d->objects) {
         const json_t *now = ls_objects_find(present, o);
 
-        if (ls_object_is(o, "table") || ls_ctl_json_is(o, "outcome", LEFT_OUT)) {
+        if (ls_object_is(o, "table") || ls_databases_is_left_out(o)) {
             continue;
         }
         if (now == NULL) {
@@ -285,12 +306,13 @@ bool ls_databases_report(const struct ls_databases *d, json_t *result)
     LS_EACH_JSON (o, d->objects) {
         json_auto_t *entry = describe(o);
 
-        if (ls_ctl_json_is(o, "outcome", LEFT_OUT)) {
+        if (ls_databases_is_left_out(o)) {
             json_object_set(entry, "reason", json_object_get(o, "reason"));
             json_array_append(left_out, entry);
         } else if (ls_ctl_json_is(o, "outcome", RESTORED) && !ls_object_is(o, "table")) {
-            ls_ctl_say(LS_CTL_GOOD, "Restored the %s %s.", ls_ctl_json_get(entry, "kind"),
-                       ls_ctl_json_get(entry, "name"));
+            ls_ctl_say(LS_CTL_GOOD, "Restored the %s %s%s.", ls_ctl_json_get(entry, "kind"),
+                       ls_ctl_json_get(entry, "name"),
+                       d->servers.renaming != NULL && ls_object_is(o, "event") ? ", disabled" : "");
             json_array_append(restored, entry);
         }
         present += ls_ctl_json_is(o, "outcome", PRESENT) && !ls_object_is(o, "trigger");

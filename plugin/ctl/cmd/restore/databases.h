@@ -13,7 +13,8 @@ struct ls_databases {
     json_t *objects;   /* of all the databases, as they were */
 };
 
-/* Adds the objects of a database. LS_E_INVAL: there was none of that name. */
+/* Adds the objects of a database, by its name in the backup. LS_E_INVAL: there was none of that
+ * name. */
 enum ls_rc ls_databases_add(struct ls_databases *d, const char *db, struct ls_error *err);
 /* Compares them with the cluster's, and creates what tables need: databases and sequences. */
 enum ls_rc ls_databases_begin(struct ls_databases *d, struct ls_error *err);
@@ -21,6 +22,7 @@ enum ls_rc ls_databases_begin(struct ls_databases *d, struct ls_error *err);
 bool ls_databases_needs_table(const json_t *o);
 /* Sets the outcome of such a table. reason is NULL if it is restored. */
 void ls_databases_settle(json_t *o, const char *reason);
+bool ls_databases_is_left_out(const json_t *o);
 /* When the tables are in place: creates routines, views and at last events, and checks them all. */
 enum ls_rc ls_databases_finish(struct ls_databases *d, struct ls_error *err);
 /* Prints the outcomes, and adds `objects` and `not_restored` to the result. False: the second is

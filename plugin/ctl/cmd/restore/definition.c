@@ -3,6 +3,7 @@
 
 #include "plugin/ctl/cmd/restore/exact_values.h"
 #include "plugin/ctl/cmd/restore/stored_text.h"
+#include "plugin/ctl/cmd/restore/versions.h"
 #include "plugin/ctl/schema/foreign_keys.h"
 #include "plugin/sql/lexer.h"
 #include "wsrep/base/hash.h"
@@ -152,27 +153,22 @@ enum ls_rc ls_blueprint_read(struct ls_ctl_node *n, const char *db, const char *
                              struct ls_blueprint *out, struct ls_error *err)
 {
     *out = (struct ls_blueprint){};
-    LS_AUTO char *kind =
-        !ls_ctl_layout_read(n, db, name, &out->layout)
-            ? NULL
-            : ls_ctl_value(n,
-                           "SELECT IF(TABLE_TYPE = 'BASE TABLE', ENGINE, TABLE_TYPE) FROM "
-                           "information_schema.TABLES"
-                           " WHERE TABLE_SCHEMA = '%s' AND TABLE_NAME = '%s'",
-                           db, name);
-    if (kind == NULL && n->error_number == ER_NO_SUCH_TABLE) {
+    LS_AUTO char *kind = NULL;
+    const bool found = ls_versions_layout(n, db, name, &out->layout, &kind);
+
+    if (!found && n->error_number == ER_NO_SUCH_TABLE) {
         return ls_error_set(err, LS_E_INVAL, "there was no table %s.%s at that point", db, name);
     }
-    if (kind != NULL && strcmp(kind, "InnoDB") != 0) {
-        return ls_error_set(
-            err, LS_E_INVAL, "%s.%s is no plain InnoDB table (%s). %s", db, name, kind,
-            strcmp(kind, "VIEW") == 0 || strcmp(kind, "SEQUENCE") == 0
-                ? "--table 'DB.*' restores it"
-            : strcmp(kind, "SYSTEM VERSIONED") == 0
-                ? "Restore with --datadir, and dump it from there with --dump-history"
-                : "Restore with --datadir, and dump it from there");
+    if (found && strcmp(kind, "InnoDB") != 0) {
+        return ls_error_set(err, LS_E_INVAL, "%s.%s is no plain InnoDB table (%s). %s", db, name,
+                            kind,
+                            ls_is_among(kind, "VIEW SEQUENCE") ? "--table 'DB.*' restores it"
+                            : strcmp(kind, LS_VERSIONS_BY_ID) == 0
+                                ? "Its history has a meaning only on its own server. Restore with "
+                                  "--datadir, and read it there"
+                                : "Restore with --datadir, and dump it from there");
     }
-    return kind != NULL && read_parts(n, out, db, name)
+    return found && read_parts(n, out, db, name)
                ? LS_OK
                : ls_error_set(err, LS_E_IO, "cannot read the restored %s.%s: %.300s", db, name,
                               n->error);

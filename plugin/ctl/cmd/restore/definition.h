@@ -13,7 +13,8 @@ struct ls_blueprint {
     json_t *keys, *triggers;
 };
 
-/* Refuses all but a plain InnoDB table. Free it in any case. */
+/* Refuses all but an InnoDB table, and one that is versioned by transaction ids. Free it in any
+ * case. */
 enum ls_rc ls_blueprint_read(struct ls_ctl_node *n, const char *db, const char *name,
                              struct ls_blueprint *out, struct ls_error *err);
 /* Leaves out the triggers of an `alter` that was in flight, whose copy is not restored. */

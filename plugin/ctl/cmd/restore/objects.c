@@ -6,6 +6,7 @@
 #include "plugin/sql/lexer.h"
 
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 /* ---- lists ---- */
@@ -88,6 +89,7 @@ json_t *ls_objects_list(struct ls_ctl_node *n, const char *db)
         }
         LS_EACH_JSON (o, rows) {
             if (ls_ctl_json_is(o, "db", db) && !is_work(o)) {
+                json_object_set(o, "old_db", json_object_get(o, "db"));
                 json_array_append(list, o);
             }
         }
@@ -121,21 +123,30 @@ char *ls_object_label(const json_t *o)
 
 bool ls_object_is_same(struct ls_object_servers s, const json_t *then, const json_t *now)
 {
-    const struct ls_verify_object o = {"table", ls_ctl_json_get(then, "db"),
-                                       ls_ctl_json_get(then, "name")};
+    const char *name = ls_ctl_json_get(then, "name");
+    const struct ls_verify_object old = {"table", ls_ctl_json_get(then, "old_db"), name},
+                                  o = {"table", ls_ctl_json_get(then, "db"), name};
 
     if (!ls_object_is(now, ls_ctl_json_get(then, "kind"))) {
         return false;
     }
     if (json_object_get(then, "digest") != NULL) {
-        return ls_ctl_json_is(now, "digest", ls_ctl_json_get(then, "digest"));
+        return ls_ctl_json_true(then, "is_reworded") ||
+               ls_ctl_json_is(now, "digest", ls_ctl_json_get(then, "digest"));
     }
     /* A view's text leaves out the name of the session's database. */
     if (!ls_ctl_exec(s.from, "USE information_schema") ||
         !ls_ctl_exec(s.to, "USE information_schema")) {
         return false;
     }
-    json_auto_t *wanted = ls_verify_definition(s.from, &o), *found = ls_verify_definition(s.to, &o);
+    json_auto_t *wanted = ls_verify_definition(s.from, &old),
+                *found = ls_verify_definition(s.to, &o);
+    if (s.renaming != NULL && json_is_string(wanted)) {
+        LS_AUTO char *text =
+            ls_renaming_apply(s.renaming, s.to, NULL, true, json_string_value(wanted), NULL);
+
+        json_string_set(wanted, text != NULL ? text : "");
+    }
     return json_is_string(wanted) && json_equal(wanted, found) &&
            strcmp(ls_ctl_json_get(now, "collation"), ls_ctl_json_get(then, "collation")) == 0;
 }
@@ -163,7 +174,7 @@ static size_t find_utf8(const json_t *o, const char *text, size_t body)
 }
 
 /* Replaces what follows ON COMPLETION, up to the comment or the body. */
-static bool add_disabled(struct ls_ctl_buf *sql, const char *head)
+static bool add_disabled(struct ls_ctl_buf *sql, const char *head, bool preserves)
 {
     struct ls_lexer s = ls_lexer_of(head);
 
@@ -172,19 +183,23 @@ static bool add_disabled(struct ls_ctl_buf *sql, const char *head)
     }
     ls_ctl_buf_bytes(sql, head, (size_t)(s.at - head));
     ls_lexer_seek(&s, "COMMENT|DO");
-    ls_ctl_buf_add(sql, "ON COMPLETION PRESERVE DISABLE %s", s.at);
+    ls_ctl_buf_add(sql, "ON COMPLETION %sPRESERVE DISABLE %s", preserves ? "" : "NOT ", s.at);
     return s.size > 0;
 }
 
 /* The whole statement in the client's character set, for free(). */
-static char *encode_program(struct ls_ctl_node *to, const json_t *o, const char *text)
+static char *encode_program(struct ls_ctl_node *to, const json_t *o, const char *text,
+                            bool disables)
 {
     const size_t size = strlen(text), body_size = (size_t)ls_ctl_json_number(o, "body_size", 0);
     const size_t body = body_size <= size ? size - body_size : 0, start = find_utf8(o, text, body);
     LS_AUTO char *part = ls_ctl_format("%.*s", (int)(body - start), text + start);
     LS_AUTO_BUF struct ls_ctl_buf disabled = {};
 
-    if (ls_ctl_json_true(o, "is_over") && !add_disabled(&disabled, part)) {
+    const bool is_over = ls_ctl_json_true(o, "is_over");
+
+    if ((is_over || disables) &&
+        !add_disabled(&disabled, part, is_over || ls_ctl_json_is(o, "on_completion", "PRESERVE"))) {
         snprintf(to->error, sizeof(to->error), "its definition has an unknown form");
         return NULL;
     }
@@ -193,18 +208,38 @@ static char *encode_program(struct ls_ctl_node *to, const json_t *o, const char 
                            : NULL;
 }
 
-static bool create_stored(struct ls_object_servers s, const json_t *o, bool replaces)
+/* Takes the text, and returns it for the object's present database; for free(). */
+static char *reword(struct ls_object_servers s, json_t *o, char *text)
+{
+    if (s.renaming == NULL || text == NULL) {
+        return text;
+    }
+    json_object_set_new(o, "uses", json_object());
+    char *reworded =
+        ls_renaming_apply(s.renaming, s.to, o, false, text, json_object_get(o, "uses"));
+
+    json_object_set_new(o, "is_reworded",
+                        json_boolean(reworded != NULL && strcmp(reworded, text) != 0));
+    free(text);
+    return reworded;
+}
+
+static bool create_stored(struct ls_object_servers s, json_t *o, bool replaces)
 {
     const char *db = ls_ctl_json_get(o, "db");
     const bool is_view = ls_object_is(o, "view");
     const unsigned column = is_view ? 1 : ls_object_is(o, "event") ? 3 : 2;
     LS_AUTO char *text =
-        ls_stored_read(s.from, ls_ctl_json_get(o, "kind"), db, ls_ctl_json_get(o, "name"), column);
+        ls_stored_read(s.from, ls_ctl_json_get(o, "kind"), ls_ctl_json_get(o, "old_db"),
+                       ls_ctl_json_get(o, "name"), column);
 
     if (text == NULL) {
         return fail_reading(s);
     }
-    LS_AUTO char *encoded = is_view ? ls_ctl_format("%s", text) : encode_program(s.to, o, text);
+    LS_AUTO char *encoded = reword(
+        s, o,
+        is_view ? ls_ctl_format("%s", text)
+                : encode_program(s.to, o, text, s.renaming != NULL && ls_object_is(o, "event")));
     if (encoded == NULL) {
         return false;
     }
@@ -222,14 +257,14 @@ bool ls_object_raise_sequence(struct ls_object_servers s, const json_t *o)
         "maximum_value),"
         " next_not_cached_value NOT BETWEEN minimum_value AND maximum_value, cycle_count)"
         " FROM `%s`.`%s`",
-        db, name);
+        ls_ctl_json_get(o, "old_db"), name);
 
     return arguments != NULL
                ? ls_ctl_exec(s.to, "SELECT SETVAL(`%s`.`%s`, %s)", db, name, arguments)
                : fail_reading(s);
 }
 
-bool ls_object_create(struct ls_object_servers s, const json_t *o, bool replaces)
+bool ls_object_create(struct ls_object_servers s, json_t *o, bool replaces)
 {
     const char *db = ls_ctl_json_get(o, "db"), *name = ls_ctl_json_get(o, "name");
     const bool is_sequence = ls_object_is(o, "sequence");
@@ -237,18 +272,23 @@ bool ls_object_create(struct ls_object_servers s, const json_t *o, bool replaces
     if (!is_sequence && !ls_object_is(o, "database")) {
         return create_stored(s, o, replaces);
     }
-    if (!is_sequence && replaces) {
-        return ls_ctl_exec(s.to, "ALTER DATABASE `%s` COLLATE '%s' COMMENT '%s'", db,
-                           ls_ctl_json_get(o, "collation"), ls_ctl_json_get(o, "comment"));
+    if (!is_sequence) {
+        const char *comment = ls_ctl_json_get(o, "comment");
+        LS_AUTO_BUF struct ls_ctl_buf sql = {};
+
+        ls_ctl_buf_sql(&sql, "%s DATABASE `%s` COLLATE '%s'", replaces ? "ALTER" : "CREATE", db,
+                       ls_ctl_json_get(o, "collation"));
+        if (replaces || comment[0] != '\0') {
+            ls_ctl_buf_sql(&sql, " COMMENT '%s'", comment);
+        }
+        return ls_ctl_exec(s.to, "%s", sql.text);
     }
-    json_auto_t *rows = is_sequence
-                            ? ls_ctl_rows(s.from, "SHOW CREATE SEQUENCE `%s`.`%s`", db, name)
-                            : ls_ctl_rows(s.from, "SHOW CREATE DATABASE `%s`", db);
-    const char *sql =
-        ls_ctl_json_get(json_array_get(rows, 0), is_sequence ? "Create Table" : "Create Database");
+    json_auto_t *rows =
+        ls_ctl_rows(s.from, "SHOW CREATE SEQUENCE `%s`.`%s`", ls_ctl_json_get(o, "old_db"), name);
 
     if (rows == NULL) {
         return fail_reading(s);
     }
-    return (!is_sequence || ls_ctl_exec(s.to, "USE `%s`", db)) && ls_ctl_exec(s.to, "%s", sql);
+    return ls_ctl_exec(s.to, "USE `%s`", db) &&
+           ls_ctl_exec(s.to, "%s", ls_ctl_json_get(json_array_get(rows, 0), "Create Table"));
 }

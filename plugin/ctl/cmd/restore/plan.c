@@ -26,10 +26,15 @@ enum ls_rc ls_restore_plan_dir(const struct ls_restore_dir_facts *f, enum ls_res
     return LS_OK;
 }
 
+static bool is_the_servers(const char *db)
+{
+    return strcmp(db, "mysql") == 0 || strcmp(db, "sys") == 0 ||
+           strcasecmp(db, "information_schema") == 0 || strcmp(db, "performance_schema") == 0;
+}
+
 enum ls_rc ls_restore_plan_database(const struct ls_restore_database_facts *f, struct ls_error *err)
 {
-    if (strcmp(f->db, "mysql") == 0 || strcmp(f->db, "sys") == 0 ||
-        strcasecmp(f->db, "information_schema") == 0 || strcmp(f->db, "performance_schema") == 0) {
+    if (is_the_servers(f->db)) {
         return ls_error_set(err, LS_E_INVAL,
                             "the database %s is the server's. Name one table, and give --as",
                             f->db);
@@ -37,6 +42,16 @@ enum ls_rc ls_restore_plan_database(const struct ls_restore_database_facts *f, s
     if (f->named_twice) {
         return ls_error_set(err, LS_E_INVAL, "%s.* is named twice, or beside one of its tables",
                             f->db);
+    }
+    if (f->as != NULL && is_the_servers(f->as)) {
+        return ls_error_set(err, LS_E_INVAL,
+                            "the database %s is the server's. Give --as another name", f->as);
+    }
+    if (f->as_has_objects && !f->replace) {
+        return ls_error_set(err, LS_E_EXISTS,
+                            "the database %s exists, and is not empty. Give --as another name, or "
+                            "--replace to overwrite its objects of the same names",
+                            f->as);
     }
     if (f->suspect && f->replace) {
         return ls_error_set(err, LS_E_INVAL, "such a backup replaces nothing. Leave out --replace");

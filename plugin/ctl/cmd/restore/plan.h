@@ -32,6 +32,8 @@ struct ls_restore_database_facts {
     const char *db;
     bool named_twice;      /* also if one of its tables is named beside it */
     bool replace, suspect; /* as above */
+    const char *as;        /* not NULL: its new name, which is another */
+    bool as_has_objects;   /* the cluster has a database of that name, which is not empty */
 };
 
 enum ls_rc ls_restore_plan_database(const struct ls_restore_database_facts *f,

@@ -360,7 +360,8 @@ static const struct ls_ctl_option options[] = {
     {"table", "DB.TABLE",
      "Bring this table, or with `DB.*` this database, into the running cluster instead.",
      .list = &opt.tables.names},
-    {"as", "DB.TABLE", "Another name for the one table.", .text = &opt.tables.as},
+    {"as", "DB.TABLE", "Another name for the one table, or as `DB.*` for the one database.",
+     .text = &opt.tables.as},
     {"replace", NULL,
      "Replace an existing table, and with `DB.*` also a view, routine or event. Its present rows "
      "or text are lost.",
@@ -399,14 +400,20 @@ const struct ls_ctl_command ls_ctl_restore_command = {
         "`suspect`, `incomplete`, `unreadable` (tables), `transparent` and `other_engines` (null "
         "if unknown), and the transactions on both sides of the point as `last` and `next`.\n\n"
         "With `--table` it copies InnoDB tables from the temporary server into the cluster, with "
-        "their foreign keys and triggers, and compares their checksums before they get their "
+        "their foreign keys, triggers and history, and compares their checksums before they get "
+        "their "
         "names. It refuses an existing table without `--replace`. `DB.*` adds sequences, views, "
         "routines and events, passes over what exists, and names each object that is not as it "
-        "was. That gives the exit code 1, as does a broken view or a row without its parent.\n\n"
-        "In place of `cluster_uuid` the JSON then has `tables` (`name`, `rows`), `broken_keys`, "
+        "was. That gives the exit code 1, as does a broken view or a row without its parent. With "
+        "`--as`, a database's objects refer to each other in the copy, and its events are "
+        "disabled.\n\n"
+        "In place of `cluster_uuid` the JSON then has `tables` (`name`, `rows`, "
+        "`versions_left_out`), `broken_keys`, "
         "`broken_views` and `dropped_triggers` (`name`, `definition`). With `kind` and `name`, it "
         "has the other restored `objects`, those `not_restored` (`reason`), and those still "
-        "`missing` beside a named table.",
+        "`missing` beside a named table. For a database under another name, it has "
+        "`keys_left_out`, `unreadable_views`, and the objects that use `other_databases` "
+        "(`databases`).",
     .options = options,
     .flags = LS_CTL_CONNECTS | LS_CTL_CHANGES,
     .run = run,

@@ -8,12 +8,14 @@
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/cluster/cluster.h"
 #include "plugin/ctl/cmd/restore/copy_rows.h"
+#include "plugin/ctl/cmd/restore/database_copy.h"
 #include "plugin/ctl/cmd/restore/databases.h"
 #include "plugin/ctl/cmd/restore/definition.h"
 #include "plugin/ctl/cmd/restore/dependents.h"
 #include "plugin/ctl/cmd/restore/plan.h"
 #include "plugin/ctl/cmd/restore/presence.h"
 #include "plugin/ctl/cmd/restore/stored_text.h"
+#include "plugin/ctl/cmd/restore/versions.h"
 #include "wsrep/base/alloc.h"
 #include "wsrep/os/clock.h"
 
@@ -35,6 +37,9 @@ struct table {
     json_t *triggers; /* of the present table (dependents.h) */
     json_t *object;   /* not NULL: it is part of a whole database (databases.h) */
     int64_t rows;
+    int64_t empty_versions; /* that are left out (versions.h) */
+    char *later_partitions; /* see ls_versions_defer_partitions() */
+    bool loses_auto;        /* of its partitions */
 };
 
 struct job {
@@ -44,12 +49,17 @@ struct job {
     struct table *tables;
     size_t count;
     json_t *whole; /* the names of the databases that are restored whole */
+    char *as_db;   /* not NULL: the one of them gets this other name */
+    bool as_has_objects;
+    struct ls_renaming renaming;
     struct ls_databases databases;
     json_t *wanted; /* see presence.h */
     json_t *keys;   /* all foreign keys of the cluster, as last read */
     json_t *restored, *broken_keys, *dropped_triggers, *broken_views, *missing;
-    json_t *views; /* that have worked before; NULL if no table is replaced */
-    bool swapped;  /* or may be */
+    json_t *views;      /* that have worked before; NULL if no table is replaced */
+    bool swapped;       /* or may be */
+    bool takes_history; /* the cluster is known to */
+    bool lacks_versions;
 };
 
 typedef enum ls_rc step_fn(struct job *j, struct table *t, struct ls_error *err);
@@ -108,14 +118,17 @@ static enum ls_rc read_keys(struct job *j, struct ls_error *err)
 static enum ls_rc open_session(struct ls_ctl_node *n, struct ls_error *err)
 {
     n->timeout_us = ls_ctl_common.timeout_us;
-    bool opened = ls_ctl_connect(n) && ls_ctl_chunks_session(n) &&
-                  ls_ctl_exec(n, "SET sql_mode = '" LS_RESTORE_SQL_MODE
-                                 "', foreign_key_checks = 0, unique_checks = 1,"
-                                 " check_constraint_checks = 0, explicit_defaults_for_timestamp = "
-                                 "1, innodb_strict_mode = 0, innodb_compression_default = 0,"
-                                 " max_statement_time = 0, sql_big_selects = 1, "
-                                 "group_concat_max_len = 65536, wait_timeout = 86400,"
-                                 " net_write_timeout = 86400, wsrep_sync_wait = 9");
+    bool opened =
+        ls_ctl_connect(n) && ls_ctl_chunks_session(n) &&
+        ls_ctl_exec(n, "SET sql_mode = '" LS_RESTORE_SQL_MODE
+                       "', foreign_key_checks = 0, unique_checks = 1,"
+                       " check_constraint_checks = 0, explicit_defaults_for_timestamp = "
+                       "1, innodb_strict_mode = 0, innodb_compression_default = 0,"
+                       " max_statement_time = 0, sql_big_selects = 1, "
+                       "group_concat_max_len = 65536, wait_timeout = 86400,"
+                       " net_write_timeout = 86400, wsrep_sync_wait = 9,"
+                       " system_versioning_asof = DEFAULT, system_versioning_alter_history = KEEP,"
+                       " system_versioning_insert_history = 1");
     n->timeout_us = 0;
     return opened ? LS_OK : ls_error_set(err, LS_E_IO, "%.100s: %.350s", n->name, n->error);
 }
@@ -140,17 +153,31 @@ static bool has_wildcard(const char *text)
     return *text != '\0';
 }
 
-static enum ls_rc parse_name(struct job *j, const char *name, struct ls_error *err)
+/* The DB of DB.*, for free(); NULL for any other text. */
+static char *parse_database(const char *text)
 {
-    const char *as = j->choice->as, *rest = name;
+    const char *rest = text;
     LS_AUTO char *db = ls_ctl_take_name(&rest);
 
-    if (as != NULL && (j->choice->names.count > 1 || has_wildcard(name) || has_wildcard(as))) {
-        return ls_error_set(err, LS_E_INVAL, "--as needs exactly one --table, and no DB.*");
+    return db != NULL && strcmp(rest, ".*") == 0 && (text[0] == '`' || !has_wildcard(db))
+               ? ls_ctl_format("%s", db)
+               : NULL;
+}
+
+static enum ls_rc parse_name(struct job *j, const char *name, struct ls_error *err)
+{
+    const char *as = j->choice->as;
+    LS_AUTO char *db = parse_database(name);
+
+    if (as != NULL && j->choice->names.count > 1) {
+        return ls_error_set(err, LS_E_INVAL, "--as needs exactly one --table");
     }
-    if (db != NULL && strcmp(rest, ".*") == 0 && (name[0] == '`' || !has_wildcard(db))) {
+    if (db != NULL) {
         json_array_append_new(j->whole, ls_ctl_json_text(db));
-        return LS_OK;
+        j->as_db = as != NULL ? parse_database(as) : NULL;
+        return as == NULL || j->as_db != NULL
+                   ? LS_OK
+                   : ls_error_set(err, LS_E_INVAL, "For a database, --as needs DB.*, not '%s'", as);
     }
     struct table *t = add_table(j);
     if (has_wildcard(name) || !ls_ctl_split_table_name(name, &t->old_db, &t->old_name)) {
@@ -158,7 +185,7 @@ static enum ls_rc parse_name(struct job *j, const char *name, struct ls_error *e
                             has_wildcard(name) ? ". Put a name that has a * in backticks" : "");
     }
     name = as != NULL ? as : name;
-    return ls_ctl_split_table_name(name, &t->db, &t->name)
+    return !has_wildcard(name) && ls_ctl_split_table_name(name, &t->db, &t->name)
                ? LS_OK
                : ls_error_set(err, LS_E_INVAL, "--as needs DB.TABLE, not '%s'", name);
 }
@@ -208,7 +235,17 @@ static enum ls_rc gather_database(struct job *j, json_t *name, struct ls_error *
     LS_TRY(ls_check_query(fold_case(j->node, &db) && ls_presence_add(j->wanted, j->node, db, NULL),
                           j->node, err));
     json_string_set(name, db);
-    return LS_OK;
+    if (j->as_db == NULL) {
+        return LS_OK;
+    }
+    LS_TRY(ls_check_query(fold_case(j->node, &j->as_db), j->node, err));
+    if (strcmp(j->as_db, db) == 0) {
+        free(j->as_db);
+        j->as_db = NULL;
+        return LS_OK;
+    }
+    j->renaming = (struct ls_renaming){.from = json_string_value(name), .to = j->as_db};
+    return ls_copy_check_target(j->node, j->as_db, &j->as_has_objects, err);
 }
 
 static enum ls_rc warn_of_work_tables(struct job *j, struct ls_error *err)
@@ -230,7 +267,8 @@ static enum ls_rc decide_databases(const struct job *j, struct ls_error *err)
 {
     LS_EACH_JSON (name, j->whole) {
         struct ls_restore_database_facts facts = {
-            json_string_value(name), .replace = j->choice->replace, .suspect = j->rebuild->suspect};
+            json_string_value(name), .replace = j->choice->replace, .suspect = j->rebuild->suspect,
+            .as = j->as_db, .as_has_objects = j->as_has_objects};
 
         LS_EACH_JSON (other, j->whole) {
             facts.named_twice |= other != name && json_equal(other, name);
@@ -276,6 +314,17 @@ static enum ls_rc print_step(struct job *j, struct table *t, struct ls_error *er
 
 static void print_database_step(const struct job *j, const char *db)
 {
+    if (j->as_db != NULL) {
+        ls_ctl_say(
+            j->as_has_objects ? LS_CTL_WARN : LS_CTL_BOLD,
+            "Copy its database %s into the cluster as %s, with its events disabled, and "
+            "without foreign keys to other databases. The present %s stays as it is.%s",
+            db, j->as_db, db,
+            j->as_has_objects
+                ? " The objects of the same names that the target has are replaced, and lost."
+                : "");
+        return;
+    }
     ls_ctl_say(j->choice->replace ? LS_CTL_WARN : LS_CTL_BOLD,
                "Copy its database %s into the cluster, with its tables, sequences, views, "
                "routines, triggers and events. %s",
@@ -322,7 +371,18 @@ static enum ls_rc read_blueprint(struct job *j, struct table *t, struct ls_error
     }
     LS_TRY(ls_blueprint_read(j->rebuild->server.node, t->old_db, t->old_name, &t->blueprint, err));
     ls_blueprint_drop_alter_triggers(&t->blueprint);
-    return LS_OK;
+    if (t->blueprint.layout.row_start != NULL) {
+        struct ls_ctl_node *from = j->rebuild->server.node;
+
+        LS_TRY(j->takes_history ? LS_OK : ls_versions_check_cluster(j->node, err));
+        j->takes_history = true;
+        t->loses_auto = ls_versions_remove_auto(t->blueprint.body.text);
+        t->later_partitions = ls_versions_defer_partitions(&t->blueprint.body);
+        t->empty_versions = ls_versions_count_empty(from, &t->blueprint.layout);
+        LS_TRY(ls_check_query(t->empty_versions >= 0, from, err));
+    }
+    return j->as_db != NULL ? ls_copy_adapt_table(&j->databases, t->object, &t->blueprint, err)
+                            : LS_OK;
 }
 
 static enum ls_rc check_children(struct job *j, struct table *t, struct ls_error *err)
@@ -356,8 +416,12 @@ static enum ls_rc stage_table(struct job *j, struct table *t, struct ls_error *e
         ls_blueprint_attach(b, n, t->staged, t->staged) && ls_blueprint_detach(b, n, t->staged);
     LS_TRY(query_result(created, j, t, err));
     LS_TRY(check_children(j, t, err));
-    return ls_transfer_rows(j->rebuild->server.node, &b->layout, n, t->db, t->staged, &t->rows,
-                            err);
+    LS_TRY(
+        ls_transfer_rows(j->rebuild->server.node, &b->layout, n, t->db, t->staged, &t->rows, err));
+    return query_result(
+        t->later_partitions == NULL ||
+            ls_ctl_exec(n, "ALTER TABLE `%s` ADD PARTITION %s", t->staged, t->later_partitions),
+        j, t, err);
 }
 
 static void drop_staged(struct job *j, const struct table *t)
@@ -376,6 +440,7 @@ static void free_table(struct table *t)
     ls_blueprint_free(&t->blueprint);
     json_decref(t->triggers);
     free(t->aside);
+    free(t->later_partitions);
     free(t->old_db);
     free(t->old_name);
     free(t->db);
@@ -415,7 +480,10 @@ static enum ls_rc begin_databases(struct job *j, struct ls_error *err)
 {
     struct ls_databases *d = &j->databases;
 
-    d->servers = (struct ls_object_servers){j->rebuild->server.node, j->node};
+    d->servers = (struct ls_object_servers){j->rebuild->server.node, j->node,
+                                            j->as_db != NULL ? &j->renaming : NULL};
+    LS_TRY(ls_check_query(j->as_db == NULL || ls_renaming_begin(&j->renaming, d->servers.from),
+                          d->servers.from, err));
     d->reached_s = j->rebuild->server.reached_s;
     LS_EACH_JSON (name, j->whole) {
         LS_TRY(ls_databases_add(d, json_string_value(name), err));
@@ -426,7 +494,7 @@ static enum ls_rc begin_databases(struct job *j, struct ls_error *err)
             const char *db = ls_ctl_json_get(o, "db"), *name = ls_ctl_json_get(o, "name");
 
             *add_table(j) = (struct table){
-                .old_db = ls_ctl_format("%s", db),
+                .old_db = ls_ctl_format("%s", ls_ctl_json_get(o, "old_db")),
                 .old_name = ls_ctl_format("%s", name),
                 .db = ls_ctl_format("%s", db),
                 .name = ls_ctl_format("%s", name),
@@ -442,8 +510,8 @@ static enum ls_rc stage_all(struct job *j, struct ls_error *err)
 {
     LS_TRY(ls_rebuild_run(j->rebuild, NULL, err));
     LS_TRY(open_session(j->rebuild->server.node, err));
-    LS_TRY(for_each(j, read_blueprint, err));
     LS_TRY(open_session(j->node, err));
+    LS_TRY(for_each(j, read_blueprint, err));
     LS_TRY(begin_databases(j, err));
     LS_TRY(for_each_possible(j, read_blueprint, err));
     LS_TRY(read_keys(j, err));
@@ -524,7 +592,8 @@ static bool swap_tables(struct job *j)
 
 static void warn_of_keys_and_triggers(const struct table *t)
 {
-    bool renamed = strcmp(t->db, t->old_db) != 0 || strcmp(t->name, t->old_name) != 0;
+    bool renamed =
+        t->object == NULL && (strcmp(t->db, t->old_db) != 0 || strcmp(t->name, t->old_name) != 0);
     const json_t *lists[] = {t->blueprint.keys, t->blueprint.triggers};
 
     for (size_t list = 0; list < 2; list++) {
@@ -542,6 +611,26 @@ static void warn_of_keys_and_triggers(const struct table *t)
                             name, given, t->name);
             }
         }
+    }
+}
+
+static void warn_of_versions(struct job *j, const struct table *t)
+{
+    if (t->empty_versions > 0) {
+        j->lacks_versions = true;
+        ls_ctl_warn("%s.%s lacks the old versions that ended when they began, since the server "
+                    "cannot insert them: %" PRId64 ". No query AS OF a time has shown them",
+                    t->db, t->name, t->empty_versions);
+    }
+    if (t->loses_auto) {
+        ls_ctl_warn("%s.%s no longer adds partitions by itself, since a cluster refuses AUTO. Add "
+                    "them with ALTER TABLE",
+                    t->db, t->name);
+    }
+    if (t->later_partitions != NULL) {
+        ls_ctl_warn("%s.%s is partitioned by LIMIT, so all its old versions are now in the first "
+                    "partition. If you drop that, they are all lost",
+                    t->db, t->name);
     }
 }
 
@@ -564,16 +653,19 @@ static enum ls_rc drop_replaced(struct job *j, struct table *t, struct ls_error 
     size_t triggers = json_array_size(t->blueprint.triggers);
 
     warn_of_keys_and_triggers(t);
+    warn_of_versions(j, t);
     if (t->object != NULL) {
         ls_databases_settle(t->object, NULL);
     }
     ls_ctl_say(LS_CTL_GOOD,
                "Restored %s.%s as of seqno %" PRId64 ": %" PRId64
-               " row%s, %zu foreign key%s, %zu trigger%s.",
-               t->db, t->name, j->rebuild->route.seqno, t->rows, t->rows == 1 ? "" : "s", keys,
+               " row%s%s, %zu foreign key%s, %zu trigger%s.",
+               t->db, t->name, j->rebuild->route.seqno, t->rows, t->rows == 1 ? "" : "s",
+               t->blueprint.layout.row_start != NULL ? " with the history" : "", keys,
                keys == 1 ? "" : "s", triggers, triggers == 1 ? "" : "s");
-    json_array_append_new(j->restored, json_pack("{s:s++, s:I}", "name", t->db, ".", t->name,
-                                                 "rows", (json_int_t)t->rows));
+    json_array_append_new(j->restored, json_pack("{s:s++, s:I, s:I}", "name", t->db, ".", t->name,
+                                                 "rows", (json_int_t)t->rows, "versions_left_out",
+                                                 (json_int_t)t->empty_versions));
     return LS_OK;
 }
 
@@ -677,8 +769,9 @@ static enum ls_ctl_exit restore(struct job *j)
                                      "dropped_triggers", j->dropped_triggers, "broken_views",
                                      j->broken_views, "missing", j->missing));
     const bool has_all = ls_databases_report(&j->databases, result);
+    ls_copy_report(&j->databases, result);
     ls_ctl_print_json(result);
-    return !has_all || j->rebuild->suspect || j->rebuild->incomplete ||
+    return !has_all || j->lacks_versions || j->rebuild->suspect || j->rebuild->incomplete ||
                    json_array_size(j->broken_keys) > 0 || json_array_size(j->broken_views) > 0
                ? LS_CTL_PROBLEM
                : LS_CTL_OK;
@@ -714,6 +807,8 @@ enum ls_ctl_exit ls_tables_restore(struct ls_rebuild *r, const struct ls_tables_
         free_table(t);
     }
     json_decref(j.whole);
+    json_decref(j.renaming.others);
+    free(j.as_db);
     json_decref(j.wanted);
     json_decref(j.databases.objects);
     json_decref(j.keys);
