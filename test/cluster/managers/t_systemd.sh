@@ -263,7 +263,7 @@ inside systemctl stop mariadb # which was to start it in 5 s
 node_launch 2
 expect "all killed, they are started as usual" inside systemctl start mariadb
 expect "and are back" wait_until 60 node_is_synced 1
-expect "both" cluster_wait_size 2 1 2
+expect "both" eval "node_wait 2 && cluster_wait_size 2 1 2"
 for i in 1 2; do expect "nothing acknowledged is missing on node$i" nothing_lost all $i t.k; done
 expect "the same rows" tables_equal "1 2" t.k
 must inside systemctl stop mariadb
