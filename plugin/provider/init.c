@@ -33,6 +33,7 @@
 #include "plugin/provider/mariadb/server/schema/foreign_keys.h"
 #include "plugin/provider/mariadb/server/session/outsiders.h"
 #include "plugin/provider/mariadb/server/session/session.h"
+#include "plugin/provider/mariadb/server/startup/client_tls.h"
 #include "plugin/provider/mariadb/server/startup/local_settings.h"
 #include "plugin/provider/mariadb/server/transparent/id_step.h"
 #include "plugin/provider/node/node.h"
@@ -249,6 +250,15 @@ static void find_server(struct ls_provider *p)
     ls_hooks_install(LS_HOOKS_AT_INIT);
 }
 
+/* The server would ask for a passphrase on its terminal. */
+static void offer_client_tls(const struct ls_provider_settings *s)
+{
+    if (s->tls && s->tls_password_file[0] == '\0') {
+        ls_client_tls_offer(s->tls_key, s->tls_cert,
+                            s->tls_ca[0] != '\0' ? s->tls_ca : s->tls_cert);
+    }
+}
+
 static wsrep_status_t init_restore(wsrep_t *self)
 {
     struct ls_error err = {};
@@ -309,6 +319,7 @@ wsrep_status_t ls_init_provider(wsrep_t *self, const struct wsrep_init_args *arg
         ls_error_log("The provider cannot start: %s", err.text);
         return WSREP_NODE_FAIL;
     }
+    offer_client_tls(&settings);
     init_parts(p, position.seqno);
     ls_taken_back_watch(p);
     ls_set_option_take_settings(p);

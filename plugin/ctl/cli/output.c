@@ -150,6 +150,15 @@ void ls_ctl_warn(const char *fmt, ...)
     free(text);
 }
 
+void ls_ctl_warn_aside(const char *fmt, ...)
+{
+    char *text;
+
+    FORMAT_SAFE(text, fmt);
+    fprintf(stderr, "lockstepctl: %s\n", text);
+    free(text);
+}
+
 enum ls_ctl_exit ls_ctl_fail(enum ls_ctl_exit code, const char *fmt, ...)
 {
     char *text;

@@ -21,6 +21,8 @@ void ls_ctl_print_json(json_t *value);
 
 /* One line on stderr, also with --json. */
 void ls_ctl_warn(const char *fmt, ...) LS_CTL_PRINTF(1, 2);
+/* The same for any thread. It may land in a line of progress. */
+void ls_ctl_warn_aside(const char *fmt, ...) LS_CTL_PRINTF(1, 2);
 /* The same for the error that ends the command; returns code. If the command prints no JSON of its
  * own, --json gets {"error": ...}. */
 enum ls_ctl_exit ls_ctl_fail(enum ls_ctl_exit code, const char *fmt, ...) LS_CTL_PRINTF(2, 3);

@@ -6,11 +6,13 @@
 #include "plugin/ctl/cli/interrupt.h"
 #include "plugin/ctl/cli/option_file.h"
 #include "plugin/ctl/cluster/admin_login.h"
+#include "plugin/ctl/cluster/clear_text.h"
 #include "plugin/ctl/cluster/jobs.h"
 #include "plugin/ctl/cluster/lease.h"
 #include "plugin/ctl/cluster/login.h"
 #include "plugin/records/rotation.h"
 #include "wsrep/base/alloc.h"
+#include "wsrep/base/options.h"
 #include "wsrep/base/text.h"
 #include "wsrep/os/clock.h"
 #include "wsrep/service/status_reader.h"
@@ -346,7 +348,7 @@ bool ls_ctl_connect(struct ls_ctl_node *n)
     if (ls_ctl_variable(n, "wsrep_node_name")[0] != '\0') {
         ls_text_copy(n->name, sizeof(n->name), ls_ctl_variable(n, "wsrep_node_name"));
     }
-    return check_format(n);
+    return ls_ctl_clear_text_check(n) && check_format(n);
 }
 
 const char *ls_ctl_status(const struct ls_ctl_node *n, const char *name)
@@ -395,6 +397,14 @@ char *ls_ctl_provider_option(const struct ls_ctl_node *n, const char *name)
         }
     }
     return NULL;
+}
+
+bool ls_ctl_provider_option_is_on(const struct ls_ctl_node *n, const char *name)
+{
+    LS_AUTO char *text = ls_ctl_provider_option(n, name);
+    bool on = false;
+
+    return text != NULL && ls_option_parse_bool(text, &on) && on;
 }
 
 bool ls_ctl_set_provider_option(struct ls_ctl_node *n, const char *name, const char *value)

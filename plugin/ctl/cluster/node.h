@@ -55,6 +55,7 @@ json_t *ls_ctl_status_json(const struct ls_ctl_node *n, const char *name);
 const char *ls_ctl_variable(const struct ls_ctl_node *n, const char *name);
 /* One option of wsrep_provider_options, for free(); NULL if it is not there. */
 char *ls_ctl_provider_option(const struct ls_ctl_node *n, const char *name);
+bool ls_ctl_provider_option_is_on(const struct ls_ctl_node *n, const char *name);
 /* Sets one, on MariaDB 11 through its wsrep_provider_* variable. */
 bool ls_ctl_set_provider_option(struct ls_ctl_node *n, const char *name, const char *value);
 /* The same for an action that waits for the cluster, which gets that much more time. */

@@ -7,17 +7,6 @@
 
 #include <math.h>
 
-static bool option_is_on(const struct ls_ctl_node *n, const char *name)
-{
-    LS_AUTO char *text = ls_ctl_provider_option(n, name);
-    bool on = false;
-
-    if (text != NULL) {
-        ls_option_parse_bool(text, &on);
-    }
-    return on;
-}
-
 static char *read_file_of(const struct ls_ctl_node *n, const char *option)
 {
     LS_AUTO char *path = ls_ctl_provider_option(n, option);
@@ -31,14 +20,14 @@ static char *read_file_of(const struct ls_ctl_node *n, const char *option)
 
 struct ls_ctl_node_tls ls_ctl_node_tls(const struct ls_ctl_node *n)
 {
-    struct ls_ctl_node_tls tls = {.on = option_is_on(n, "socket.ssl")};
+    struct ls_ctl_node_tls tls = {.on = ls_ctl_provider_option_is_on(n, "socket.ssl")};
     double days;
 
     if (!tls.on) {
         return tls;
     }
-    tls.dynamic = option_is_on(n, "socket.dynamic");
-    tls.transition = !tls.dynamic && option_is_on(n, "socket.transition") &&
+    tls.dynamic = ls_ctl_provider_option_is_on(n, "socket.dynamic");
+    tls.transition = !tls.dynamic && ls_ctl_provider_option_is_on(n, "socket.transition") &&
                      !ls_ctl_status_is(n, "lockstep_admits_plain", "OFF");
     tls.dynamic = tls.dynamic || tls.transition;
     tls.days_known = ls_option_parse_double(ls_ctl_status(n, "lockstep_certificate_days"), &days) &&

@@ -181,6 +181,20 @@ static bool encrypts_data(const struct ls_ctl_node *n)
            ls_doctor_variable_is(n, "encrypt_binlog", "ON");
 }
 
+/* A node of Galera gets that TLS when it starts with Lockstep. */
+static void check_sql_encryption(struct ls_doctor *d, const struct ls_ctl_node *n)
+{
+    if (n->provider == LS_CTL_LOCKSTEP && ls_ctl_node_tls(n).on &&
+        strcmp(ls_ctl_variable(n, "have_ssl"), "YES") != 0) {
+        ls_doctor_report(d, n, LS_DOCTOR_WARNING,
+                         "Set ssl_cert and ssl_key in the option file, remove any skip-ssl, and "
+                         "restart. The files of socket.ssl_cert and socket.ssl_key will do, unless "
+                         "the key has a passphrase.",
+                         "Replication uses TLS, but the server offers none to its clients. The "
+                         "scrub leaves it out, and other commands reach it in clear text.");
+    }
+}
+
 static void check_log_encryption(struct ls_doctor *d, const struct ls_ctl_node *n)
 {
     if (encrypts_data(n) && !ls_doctor_encrypts_log(n)) {
@@ -194,6 +208,7 @@ const struct ls_doctor_check ls_doctor_security_checks[] = {
     {"tls", .node = check_tls},
     {"certificate", .node = check_certificate},
     {"sst-encryption", .node = check_sst_encryption},
+    {"sql-encryption", .node = check_sql_encryption},
     {"log-encryption", .node = check_log_encryption},
     {0},
 };

@@ -2,6 +2,7 @@
 #include "plugin/ctl/cli/interrupt.h"
 #include "plugin/ctl/cli/moment.h"
 #include "plugin/ctl/cli/output.h"
+#include "plugin/ctl/cluster/clear_text.h"
 #include "plugin/ctl/cluster/jobs.h"
 #include "plugin/ctl/cluster/members.h"
 #include "plugin/ctl/cluster/privileges.h"
@@ -367,6 +368,7 @@ static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
     }
     enum ls_ctl_exit code = ls_verify_targets_parse(&excluded, &d.scrub.excluded);
     if (code == LS_CTL_OK) {
+        ls_ctl_clear_text_refuse();
         d.local = ls_ctl_first_node();
         ls_scrub_positions_load(&d.scrub.positions);
         code = once ? scrub_once(&d) : keep_scrubbing(&d);

@@ -424,6 +424,15 @@ typedef void ls_server_error_handler(unsigned code, const char *text, unsigned l
     VAR(0, uca_400, "my_uca_v400", const void)                                                     \
     VAR(0, uca_520, "my_uca_v520", const void)                                                     \
     VAR(0, uca_1400, "my_uca_v1400", const void)                                                   \
+    /* TLS for clients */                                                                          \
+    VAR(0, uses_tls, "opt_use_ssl", char)                                                          \
+    VAR(0, tls_key, "opt_ssl_key", char *)                                                         \
+    VAR(0, tls_cert, "opt_ssl_cert", char *)                                                       \
+    VAR(0, tls_ca, "opt_ssl_ca", char *)                                                           \
+    FN(0, new_acceptor, "new_VioSSLAcceptorFd", void *, const char *key, const char *cert,         \
+       const char *ca, const char *ca_dir, const char *ciphers, int *error, const char *crl,       \
+       const char *crl_dir, unsigned long long versions)                                           \
+    FN(0, free_acceptor, "free_vio_ssl_acceptor_fd", void, void *acceptor)                         \
     /* the options of the SST scripts */                                                           \
     VAR(0, group_suffix, "my_defaults_group_suffix", const char *const)                            \
     /* the status socket is named after the server's */                                            \
