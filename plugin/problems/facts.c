@@ -86,6 +86,11 @@ const char *ls_facts_fenced_by(const struct ls_facts *f)
     return ls_facts_text(f, "lockstep_fenced_by");
 }
 
+bool ls_facts_is_stopping(const struct ls_facts *f)
+{
+    return ls_facts_is_on(f, "lockstep_stopping") && !ls_facts_has_quorum(f);
+}
+
 bool ls_facts_is_fenced(const struct ls_facts *f)
 {
     return ls_facts_fenced_by(f)[0] != '\0' ||

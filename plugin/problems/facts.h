@@ -37,6 +37,8 @@ double ls_facts_lag_s(const struct ls_facts *f);
 
 /* In a primary component, and a quorum answers it. */
 bool ls_facts_has_quorum(const struct ls_facts *f);
+/* It has left at its server's request. It then shows non-Primary, but knows of no outage. */
+bool ls_facts_is_stopping(const struct ls_facts *f);
 /* It stores a fence, or shows the effects of one: Galera stores none. */
 bool ls_facts_is_fenced(const struct ls_facts *f);
 /* The account that has fenced it; "" if that is not known. */

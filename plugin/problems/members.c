@@ -162,7 +162,8 @@ void ls_problems_of_members(struct ls_problems *p, const struct ls_facts *f, con
             ls_problems_of_disks(p, row);
         }
     }
-    if ((ls_facts_is_fenced(f) || is_cut_off_by_disk(f, rows)) && !ls_facts_has_quorum(f)) {
+    if ((ls_facts_is_fenced(f) || is_cut_off_by_disk(f, rows) || ls_facts_is_stopping(f)) &&
+        !ls_facts_has_quorum(f)) {
         return; /* it is isolated on purpose */
     }
     for (size_t i = 0; i < json_array_size(rows); i++) {
@@ -188,7 +189,7 @@ void ls_problems_of_members(struct ls_problems *p, const struct ls_facts *f, con
 void ls_problems_of_lost_quorum(struct ls_problems *p, const struct ls_facts *f, const json_t *rows)
 {
     if (!ls_facts_has_quorum(f) && !ls_facts_is_fenced(f) && !is_cut_off_by_disk(f, rows) &&
-        !ls_facts_is(f, "wsrep_cluster_status", "Disconnected") &&
+        !ls_facts_is(f, "wsrep_cluster_status", "Disconnected") && !ls_facts_is_stopping(f) &&
         !ls_facts_is_on(f, "lockstep_superseded")) {
         ls_problems_add(p, LS_LEVEL_NOTE, LS_PROBLEM_RECOVER, NULL,
                         "Start the missing nodes. If they are lost for good, see 'lockstepctl "

@@ -381,6 +381,9 @@ static void add_remembered(struct ls_problems *p, const struct ls_facts *f, cons
 
 void ls_problems_of_missing(struct ls_problems *p, const struct ls_facts *f, const json_t *missing)
 {
+    if (ls_facts_is_stopping(f)) {
+        return; /* it would list itself */
+    }
     for (size_t i = 0; i < json_array_size(missing); i++) {
         const json_t *row = json_array_get(missing, i);
 

@@ -56,6 +56,20 @@ static void add_no_quorum(struct ls_problems *p, const struct ls_facts *f)
     }
 }
 
+static void add_disconnected(struct ls_problems *p, const struct ls_facts *f)
+{
+    ls_problems_add(p, LS_LEVEL_ERROR, LS_PROBLEM_DISCONNECTED, f->node,
+                    "is disconnected from the cluster");
+    if (ls_facts_is_stopping(f)) {
+        ls_problems_detail(p, "its server is stopping, or was told to disconnect (%s)",
+                           first_of(f, "lockstep_left_because", "leaving the cluster"));
+    } else {
+        ls_problems_detail(p, "%s",
+                           first_of(f, "lockstep_left_because",
+                                    "wsrep_cluster_status is Disconnected. See its error log"));
+    }
+}
+
 /* Its server is shown a primary view only at the end of the IST. */
 static bool receives_ist(const struct ls_facts *f)
 {
@@ -86,12 +100,8 @@ static bool check_membership(struct ls_problems *p, const struct ls_facts *f)
                   "lacks. Its error log says how to save them, and which value of log.discard then "
                   "lets it join"
                 : "This node will rejoin as a replica. If it does not, its error log says why");
-    } else if (ls_facts_is(f, "wsrep_cluster_status", "Disconnected")) {
-        ls_problems_add(p, LS_LEVEL_ERROR, LS_PROBLEM_DISCONNECTED, f->node,
-                        "is disconnected from the cluster");
-        ls_problems_detail(p, "%s",
-                           first_of(f, "lockstep_left_because",
-                                    "wsrep_cluster_status is Disconnected. See its error log"));
+    } else if (ls_facts_is(f, "wsrep_cluster_status", "Disconnected") || ls_facts_is_stopping(f)) {
+        add_disconnected(p, f);
     } else if (ls_facts_is_fenced(f)) {
         add_fence(p, f);
     } else if (!ls_facts_has_quorum(f) && !receives_ist(f)) {

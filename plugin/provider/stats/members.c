@@ -38,6 +38,8 @@ struct ls_members *ls_members_read(struct ls_provider *p)
     const char *unable = ls_fatal_unable_cause();
     ls_text_copy(all->left_because, sizeof(all->left_because),
                  unable != NULL ? unable : p->cluster.left_because);
+    all->is_stopping =
+        p->link.state == LS_LINK_DISCONNECTING || p->link.state == LS_LINK_DISCONNECTED;
     bool paused = p->gate.parked; /* changes of the membership wait too */
     ls_mutex_unlock(&p->lock);
 

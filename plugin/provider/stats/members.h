@@ -18,7 +18,8 @@ struct ls_members {
     int64_t ordered, applied;
     int64_t now_us;
     bool inconsistent;
-    bool stale; /* this node cannot know the current membership */
+    bool is_stopping; /* the server has called disconnect */
+    bool stale;       /* this node cannot know the current membership */
 };
 
 /* For free(); NULL: no memory. */

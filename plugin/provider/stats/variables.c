@@ -157,7 +157,8 @@
     X(server_mode, put_text, ls_patching_mode(in->p->compat.patches))                              \
     X(server_omitted, put_text, in->p->compat.omitted)                                             \
     X(server_series_tested, put_flag, in->p->compat.oldest != 0)                                   \
-    X(server_notes, put_text, ls_compat_notes(&in->p->compat))
+    X(server_notes, put_text, ls_compat_notes(&in->p->compat))                                     \
+    X(stopping, put_flag, in->all->is_stopping)
 
 #define ROOM(size) ((char[size]){})
 

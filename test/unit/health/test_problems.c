@@ -208,6 +208,8 @@ static void test_advice_without_quorum(void **state)
     check("wsrep_cluster_status=non-Primary",
           "error no-quorum: a has no quorum, and commits nothing; note recover: Start the missing "
           "nodes. If they are lost for good, see 'lockstepctl recover --help'");
+    check("wsrep_cluster_status=non-Primary lockstep_stopping=ON",
+          "error disconnected: a is disconnected from the cluster");
     check("wsrep_cluster_status=non-Primary lockstep_transfer=IST:1 wsrep_local_state=1 "
           "wsrep_local_state_comment=Joining",
           "warning not-synced: a is Joining, not Synced");
