@@ -2,6 +2,7 @@
 #include "plugin/provider/node/shared_settings.h"
 
 #include "plugin/provider/mariadb/server/abi/server.h"
+#include "plugin/provider/mariadb/server/durability/binlog_expiry.h"
 #include "plugin/provider/mariadb/server/durability/recover.h"
 #include "plugin/provider/mariadb/server/schema/frm_file.h"
 #include "plugin/provider/mariadb/server/session/globals.h"
@@ -385,11 +386,13 @@ static bool run_round(struct ls_provider *p)
     struct round r = {
         .p = p, .rows = json_object(), .waiting = json_object(), .for_start = json_object()};
     const bool is_there = has_table();
-    const bool needs_sql = is_there || !has_variables || json_object_size(done) > 0;
+    const bool needs_sql =
+        is_there || !has_variables || json_object_size(done) > 0 || ls_binlog_expiry_is_suspended();
     unsigned error = !needs_sql || ls_own_session_open(&r.session) ? 0 : LS_ER_UNKNOWN_ERROR;
 
     if (error == 0 && !has_variables) {
         error = ls_globals_read(&r.session, own);
+        ls_binlog_expiry_correct(own);
         has_variables = error == 0;
     }
     if (error == 0 && is_there) {
@@ -406,6 +409,9 @@ static bool run_round(struct ls_provider *p)
         if (absence.defaults != NULL && needs_sql && !r.is_unfinished) {
             close_early_logins(&r);
         }
+        if (!r.is_unfinished) {
+            ls_binlog_expiry_resume(&r.session);
+        }
         publish(&r);
     } else if (is_there && error != logged_error && error != LS_ER_NO_SUCH_TABLE &&
                !ls_local_sql_has_met_lock(error)) {
@@ -413,6 +419,7 @@ static bool run_round(struct ls_provider *p)
                 "has. Check the table mysql." LS_SHARED_TABLE,
                 error);
         logged_error = error;
+        ls_binlog_expiry_resume(NULL);
     }
     if (needs_sql) {
         ls_own_session_close(&r.session);
@@ -486,7 +493,8 @@ static void *run(void *provider)
 
 static bool is_awaited(void)
 {
-    return atomic_load(&holds_sync) && (atomic_load(&has_start_settings) || has_table());
+    return atomic_load(&holds_sync) &&
+           (atomic_load(&has_start_settings) || ls_binlog_expiry_is_suspended() || has_table());
 }
 
 void ls_shared_settings_start(struct ls_provider *p)
@@ -501,7 +509,9 @@ void ls_shared_settings_start(struct ls_provider *p)
     ls_mutex_lock(&lock);
     is_running = ls_thread_start(&thread, "ls-shared", run, p);
     atomic_store(&holds_sync, is_running);
-    if (!is_running) {
+    if (is_running) {
+        ls_binlog_expiry_suspend();
+    } else {
         ls_warn("Cannot start a thread, so this node lacks the settings of 'lockstepctl set'. "
                 "Check the limits on memory and processes");
     }
@@ -557,6 +567,7 @@ void ls_shared_settings_stop(void)
         ls_cond_destroy(&changed);
     }
     atomic_store(&holds_sync, false);
+    ls_binlog_expiry_resume(NULL);
     forget();
 }
 

@@ -42,7 +42,10 @@ LOCKSTEP_SHARED_SETTINGS=no must start_as_service 2
 unlike() { diff "$1" "$2" | sed -n 's/^[<>] \([a-z_0-9]*\).*/\1/p' | sort -u; }
 unlike "$LS_WORK"/before{1,2} >"$LS_WORK/of_machine"
 unlike "$(node_dir 1)/first" "$(node_dir 2)/first" >"$LS_WORK/unlike"
-expect_same "no variable differs from the node with the option file" init_file "$(grep -vxFf "$LS_WORK/of_machine" "$LS_WORK/unlike" | xargs)"
+# Until it has caught up, node1 lets no binary log expire. Its expire_logs_days has the value all along.
+expect_same "no variable differs from the node with the option file" init_file \
+    "$(grep -vxFf "$LS_WORK/of_machine" "$LS_WORK/unlike" | grep -vx binlog_expire_logs_seconds | xargs)"
+expect "  nor does the expiry, once the node is Synced" has "1 2" binlog_expire_logs_seconds 2592000
 unlike "$LS_WORK/before1" "$(node_dir 1)/first" >"$LS_WORK/changed"
 expect_same "each has changed" "none" "none$(printf '%s\n' "${settings[@]%%=*}" | grep -vxFf "$LS_WORK/changed" | xargs)"
 expect "so have the provider's options" grep -qE 'gcs.fc_limit = 77;.*log.retention = (P3D|PT259200)' "$(node_dir 1)/first"

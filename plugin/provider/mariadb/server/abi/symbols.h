@@ -433,6 +433,8 @@ typedef void ls_server_error_handler(unsigned code, const char *text, unsigned l
        const char *ca, const char *ca_dir, const char *ciphers, int *error, const char *crl,       \
        const char *crl_dir, unsigned long long versions)                                           \
     FN(0, free_acceptor, "free_vio_ssl_acceptor_fd", void, void *acceptor)                         \
+    /* no binary log expires before the node has the shared settings */                            \
+    VAR(0, binlog_expiry, "binlog_expire_logs_seconds", volatile unsigned long)                    \
     /* the options of the SST scripts */                                                           \
     VAR(0, group_suffix, "my_defaults_group_suffix", const char *const)                            \
     /* the status socket is named after the server's */                                            \

@@ -246,8 +246,9 @@ enum ls_rc ls_recover_position(const char *dir, struct ls_gtid *out, struct ls_e
 {
     char output[PATH_MAX];
     struct ls_gtid found;
-    static const char *const options[] = {"--wsrep-recover"};
-    const struct ls_recover_job job = {options, 1, "/dev/null", output, has_position, NULL};
+    static const char *const options[] = {"--wsrep-recover", "--loose-expire-logs-days=0"};
+    const struct ls_recover_job job = {
+        options, sizeof(options) / sizeof(options[0]), "/dev/null", output, has_position, NULL};
 
     /* An open storage engine has locked its files. */
     if ((ls_symbols.engines_up == NULL && !ls_mirror_is_open()) || ls_recover_storage_is_open()) {
