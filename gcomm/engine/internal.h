@@ -18,6 +18,7 @@
 #include "gcomm/engine/disk_trend.h"
 #include "gcomm/engine/engine.h"
 #include "gcomm/engine/lag.h"
+#include "gcomm/engine/outsiders.h"
 #include "gcomm/engine/peer_commits.h"
 #include "gcomm/log/identity.h"
 #include "gcomm/net/net.h"
@@ -438,6 +439,7 @@ struct admin {
 struct reports {
     int64_t check_us, send_us;          /* when each is due; loop thread */
     struct ls_member_reports published; /* under mutex; the loop thread writes it */
+    struct ls_outsiders outsiders;      /* as `published` */
 };
 
 /* restart.c */

@@ -166,6 +166,7 @@ void engine_reports_tick(struct ls_engine *e)
     ls_mutex_lock(&e->mutex);
     r->published = now;
     ls_mutex_unlock(&e->mutex);
+    engine_outsiders_update(e);
 }
 
 void ls_engine_get_reports(struct ls_engine *e, struct ls_member_reports *out)

@@ -248,6 +248,7 @@ void ls_health_add_problems(json_t *o, const struct ls_health_sample *s,
     ls_peers_apply(&p, &f, rows, ls_problems_of_node);
     ls_peers_apply(&p, &f, rows, ls_problems_of_setup);
     ls_problems_of_missing(&p, &f, missing);
+    ls_problems_of_outsiders(&p, &f);
     ls_problems_of_unmatched(&p, &f, rows);
     ls_problems_of_members(&p, &f, rows);
     if (ls_problems_has(&p, LS_PROBLEM_NO_QUORUM) || ls_problems_has(&p, LS_PROBLEM_STARTING)) {

@@ -4,6 +4,7 @@
 #include "plugin/problems/backup.h"
 #include "plugin/problems/missing.h"
 #include "plugin/problems/scrub.h"
+#include "plugin/problems/trials.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -25,6 +26,7 @@ static const struct kind {
     {LS_JOB_RESTORE, ls_problems_of_restore, NULL},
     {"scrub", ls_problems_of_scrub, ls_scrub_summary},
     {LS_JOB_SCRUB_BEAT, ls_problems_of_scrub_beat, NULL},
+    {LS_JOB_TRIALS, ls_problems_of_trials, NULL},
     {"differences", ls_problems_of_known_differences, NULL},
 };
 #define KINDS (sizeof(kinds) / sizeof(kinds[0]))
@@ -107,10 +109,13 @@ static json_t *read_newest(const struct ls_facts *nodes, size_t count, const cha
     return unless_removed(newest);
 }
 
+/* An element is a name, or an object with "node". */
 static void forget_former_members(json_t *names, const struct ls_facts *nodes, size_t count)
 {
     for (size_t i = json_array_size(names); i-- > 0;) {
-        const char *name = json_string_value(json_array_get(names, i));
+        const json_t *item = json_array_get(names, i);
+        const char *name =
+            json_string_value(json_is_object(item) ? json_object_get(item, "node") : item);
         bool is_member = false;
 
         for (size_t k = 0; name != NULL && k < count; k++) {
@@ -130,6 +135,7 @@ json_t *ls_jobs_of(const struct ls_facts *nodes, size_t count)
         json_t *job = read_newest(nodes, count, k->name);
 
         forget_former_members(json_object_get(job, LS_JOB_LACKING), nodes, count);
+        forget_former_members(json_object_get(job, LS_TRIALS_LIST), nodes, count);
         if (job != NULL && k->summary != NULL) {
             json_object_set_new(job, "summary", k->summary(job));
         }

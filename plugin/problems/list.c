@@ -78,6 +78,8 @@ static const char *const code_names[LS_PROBLEM_CODES] = {
     [LS_PROBLEM_SERVER_FEATURES] = "server-features",
     [LS_PROBLEM_SERVER_MODE] = "server-mode",
     [LS_PROBLEM_TRANSPARENT_LIMITED] = "transparent-limited",
+    [LS_PROBLEM_SST] = "sst",
+    [LS_PROBLEM_TOKEN] = "token",
 };
 
 const char *ls_problem_code_name(enum ls_problem_code code)

@@ -401,6 +401,26 @@ void ls_problems_of_missing(struct ls_problems *p, const struct ls_facts *f, con
     }
 }
 
+void ls_problems_of_outsiders(struct ls_problems *p, const struct ls_facts *f)
+{
+    json_t *rows = json_array();
+
+    append_rows(rows, f, "lockstep_outsider_row");
+    for (size_t i = 0; i < json_array_size(rows); i++) {
+        const json_t *row = json_array_get(rows, i);
+
+        ls_problems_add(p, LS_LEVEL_WARNING, LS_PROBLEM_OTHER_CLUSTER,
+                        ls_problems_field(row, "name"), "runs at %s, but stays out of the cluster",
+                        ls_problems_field(row, "group_address"));
+        ls_problems_detail(p,
+                           "its files are of another cluster of this name (state UUID %s), as "
+                           "after a rebuild, so it has no vote. 'lockstepctl status' on its "
+                           "machine says how it joins. Or stop it",
+                           ls_problems_field(row, "cluster_uuid"));
+    }
+    json_decref(rows);
+}
+
 void ls_problems_of_unmatched(struct ls_problems *p, const struct ls_facts *f, const json_t *rows)
 {
     struct matching *m =

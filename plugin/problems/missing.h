@@ -24,6 +24,9 @@ bool ls_missing_with_site(const struct ls_facts *f, const json_t *row);
 
 /* A problem for each missing node. */
 void ls_problems_of_missing(struct ls_problems *p, const struct ls_facts *f, const json_t *missing);
+/* A problem for each node or arbitrator that is connected to f, and keeps another cluster's files.
+ */
+void ls_problems_of_outsiders(struct ls_problems *p, const struct ls_facts *f);
 /* A note if ls_missing_nodes() finds none only because it takes an entry of wsrep_cluster_address
  * for another spelling of a member. No host name is resolved. */
 void ls_problems_of_unmatched(struct ls_problems *p, const struct ls_facts *f, const json_t *rows);

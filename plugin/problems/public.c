@@ -26,8 +26,8 @@ static const char *const open_variables[] = {
     "cluster_name", "cluster_address", "group_uuid", "leader", "members", "waiting_for",
     "left_because", "primary_site", "switching_to", "format_enables", "format_obstacle",
     /* its members */
-    "member_table", "member_row_", "missing_row_", "key_row_", "writer_name", "writer_reason",
-    "writer_connections",
+    "member_table", "member_row_", "missing_row_", "outsider_row_", "key_row_", "writer_name",
+    "writer_reason", "writer_connections",
     /* replication */
     "flow_control_by", "flow_control_last", "flow_control_table", "commit_histogram",
     "log_position", "transfer", "transfer_table"};

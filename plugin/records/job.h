@@ -7,6 +7,13 @@
 #define LS_JOB_OPTION "job.status"
 #define LS_JOB_DATA_MAX 1700
 
+/* The job with what the services of all nodes have tried (plugin/problems/trials.h). */
+#define LS_JOB_TRIALS "trials"
+/* A service that cannot log in must still be able to say so. So root and the server's user may send
+ * that value, for this job alone and with a newline, to the socket whose path is the server's plus
+ * this suffix. The provider closes the connection when it has dealt with it. */
+#define LS_JOB_SOCKET_SUFFIX ".jobs"
+
 /* The names of the jobs that report on backups. */
 #define LS_JOB_ARCHIVE "archive"
 #define LS_JOB_BACKUP "backup"

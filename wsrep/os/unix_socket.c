@@ -132,10 +132,19 @@ static enum ls_rc read_all(int fd, char *text, size_t cap, int64_t deadline_us, 
 enum ls_rc ls_unix_fetch(const char *path, size_t cap, int64_t timeout_us, char **text,
                          struct ls_error *err)
 {
+    return ls_unix_ask(path, "", cap, timeout_us, text, err);
+}
+
+enum ls_rc ls_unix_ask(const char *path, const char *request, size_t cap, int64_t timeout_us,
+                       char **text, struct ls_error *err)
+{
     int fd = dial(path);
     enum ls_rc rc;
 
     *text = NULL;
+    if (fd >= 0 && request[0] != '\0' && send(fd, request, strlen(request), MSG_NOSIGNAL) < 0) {
+        fd = close_failed(fd);
+    }
     if (fd < 0) {
         bool absent = errno == ENOENT || errno == ECONNREFUSED || errno == ENAMETOOLONG;
 
@@ -175,4 +184,29 @@ bool ls_unix_receive(int connection, void *bytes, size_t size, int64_t timeout_u
 {
     (void)await(connection, POLLIN, ls_clock_us() + timeout_us);
     return count_moved(recv(connection, bytes, size, MSG_DONTWAIT), count);
+}
+
+bool ls_unix_take_request(int connection, char *out, size_t size, int64_t timeout_us)
+{
+    const int64_t deadline_us = ls_clock_us() + timeout_us;
+    struct ucred peer;
+    socklen_t peer_size = sizeof(peer);
+    size_t used = 0, got = 0;
+
+    if (getsockopt(connection, SOL_SOCKET, SO_PEERCRED, &peer, &peer_size) != 0 ||
+        (peer.uid != 0 && peer.uid != geteuid())) {
+        return false;
+    }
+    while (
+        used < size && ls_clock_us() < deadline_us &&
+        ls_unix_receive(connection, out + used, size - used, deadline_us - ls_clock_us(), &got)) {
+        char *end = memchr(out + used, '\n', got);
+
+        if (end != NULL) {
+            *end = '\0';
+            return true;
+        }
+        used += got;
+    }
+    return false;
 }

@@ -20,6 +20,13 @@ void ls_unix_answer(int connection, const char *text, size_t size, int64_t timeo
 enum ls_rc ls_unix_fetch(const char *path, size_t cap, int64_t timeout_us, char **text,
                          struct ls_error *err);
 
+/* The same after sending the request, which must fit the socket's buffer. */
+enum ls_rc ls_unix_ask(const char *path, const char *request, size_t cap, int64_t timeout_us,
+                       char **text, struct ls_error *err);
+/* Reads a request up to its newline, which becomes a NUL. False: it is too long or too late, or the
+ * peer is neither root nor this user. */
+bool ls_unix_take_request(int connection, char *out, size_t size, int64_t timeout_us);
+
 /* A connection for ls_listen_close(). */
 enum ls_rc ls_unix_connect(const char *path, int *connection, struct ls_error *err);
 /* These two move as many bytes as are ready, and wait only while that is none; *count is 0 if the

@@ -5,6 +5,7 @@
 #include "plugin/ctl/cli/server_version.h"
 #include "plugin/ctl/cli/text.h"
 #include "plugin/ctl/os/input.h"
+#include "plugin/ctl/os/user.h"
 #include "wsrep/base/alloc.h"
 #include "wsrep/base/options.h"
 #include "wsrep/base/text.h"
@@ -130,13 +131,14 @@ static char *argument_of(char *line, const char *name)
 /* MariaDB's programs ignore an unknown directive, and take "~/" for the home directory. */
 static enum ls_rc read_directive(const struct reader *r, char *line, int depth)
 {
-    const char *dir = argument_of(line, "includedir"), *home = getenv("HOME");
+    const char *dir = argument_of(line, "includedir");
     const char *named = dir != NULL ? dir : argument_of(line, "include");
 
     if (named == NULL) {
         return LS_OK;
     }
-    bool at_home = home != NULL && strncmp(named, "~/", 2) == 0;
+    LS_AUTO char *home = strncmp(named, "~/", 2) == 0 ? ls_user_home() : NULL;
+    bool at_home = home != NULL;
     LS_AUTO char *path = ls_ctl_format("%s%s", at_home ? home : "", named + at_home);
     return dir != NULL ? include_dir(r, path, depth + 1) : read_file(r, path, false, depth + 1);
 }
@@ -288,7 +290,8 @@ enum ls_rc ls_ctl_option_files_read(ls_ctl_setting_fn *fn, void *ctx, struct ls_
     if (rc == LS_OK && choice->extra != NULL) {
         rc = read_file(&r, choice->extra, true, 0);
     }
-    return rc != LS_OK ? rc : read_in(&r, getenv("HOME"), ".my.cnf");
+    LS_AUTO char *own = ls_user_home();
+    return rc != LS_OK ? rc : read_in(&r, own, ".my.cnf");
 }
 
 bool ls_ctl_group_is(const char *group, const char *name)

@@ -140,11 +140,24 @@ static bool is_listed(const struct ls_ctl_list *list, const char *host)
     return false;
 }
 
+/* A node's own services log in by the socket, which only '%' and 'localhost' match. */
+static bool needs_local_account(const json_t *existing, const struct ls_ctl_list *from)
+{
+    bool has_all = is_listed(from, "%") || (from->count == 0 && json_array_size(existing) == 0);
+
+    LS_EACH_JSON (row, existing) {
+        has_all |= from->count == 0 && ls_ctl_json_is(row, "host", "%");
+    }
+    return !has_all;
+}
+
 static bool set_accounts(struct ls_ctl_node *n, const json_t *existing,
                          const struct ls_ctl_list *from, const char *password)
 {
     bool ok = from->count > 0 || json_array_size(existing) > 0 || grant(n, "%", password);
+    const bool is_local_kept = needs_local_account(existing, from);
 
+    ok = ok && (!is_local_kept || grant(n, "localhost", password));
     for (size_t i = 0; ok && i < from->count; i++) {
         ok = grant(n, from->items[i], password);
     }
@@ -153,7 +166,7 @@ static bool set_accounts(struct ls_ctl_node *n, const json_t *existing,
 
         if (from->count == 0) {
             ok = grant(n, host, password);
-        } else if (!is_listed(from, host)) {
+        } else if (!is_listed(from, host) && !(is_local_kept && strcmp(host, "localhost") == 0)) {
             ok = ls_ctl_exec(n, "DROP USER IF EXISTS " LS_CTL_ADMIN_USER "@'%s'", host);
         }
     }

@@ -5,6 +5,7 @@
 #include "plugin/problems/jobs.h"
 #include "plugin/records/job.h"
 #include "wsrep/base/alloc.h"
+#include "wsrep/os/unix_socket.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -12,6 +13,7 @@
 #include <string.h>
 
 #define REPLACE_TRIES 3
+#define SOCKET_US 2000000
 
 bool ls_ctl_has_jobs(const struct ls_ctl_node *n)
 {
@@ -38,6 +40,14 @@ bool ls_ctl_job_fits(const json_t *data)
     return strlen(text) <= LS_JOB_DATA_MAX;
 }
 
+static bool post_without_sql(const struct ls_ctl_node *n, const char *value)
+{
+    LS_AUTO char *path = ls_ctl_format("%s" LS_JOB_SOCKET_SUFFIX, n->address);
+    LS_AUTO char *request = ls_ctl_format("%s\n", value), *answer = NULL;
+
+    return ls_unix_ask(path, request, 1, SOCKET_US, &answer, NULL) == LS_OK;
+}
+
 static bool post(struct ls_ctl_node *n, const char *name, const json_t *data, int64_t replaced)
 {
     bool may_have = n->provider == LS_CTL_LOCKSTEP;
@@ -54,6 +64,9 @@ static bool post(struct ls_ctl_node *n, const char *name, const json_t *data, in
     ls_ctl_buf_add(&value, "%s,%" PRId64 ",", name, replaced);
     for (const char *c = text; *c != '\0'; c++) {
         ls_ctl_buf_add(&value, "%02x", (unsigned char)*c);
+    }
+    if (n->without_sql && strcmp(name, LS_JOB_TRIALS) == 0) {
+        return post_without_sql(n, value.text);
     }
     return ls_ctl_set_provider_option(n, LS_JOB_OPTION, value.text);
 }

@@ -10,7 +10,8 @@ bool ls_ctl_has_jobs(const struct ls_ctl_node *n);
 /* The object is small enough to be posted. */
 bool ls_ctl_job_fits(const json_t *data);
 
-/* Replaces the status, or with NULL removes it. It needs SUPER. False: see n->error. */
+/* Replaces the status, or with NULL removes it. It needs SUPER. False: see n->error.
+ * LS_JOB_TRIALS can also be posted to a node that is without_sql. */
 bool ls_ctl_job_post(struct ls_ctl_node *n, const char *name, const json_t *data);
 /* The same, but only if the node's status is still the one of its last refresh. Refreshes the
  * node; *replaced tells whether it then shows `data`. */

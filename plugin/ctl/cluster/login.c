@@ -6,6 +6,7 @@
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/cli/server_paths.h"
 #include "plugin/ctl/cluster/admin_login.h"
+#include "plugin/ctl/cluster/login_memory.h"
 #include "plugin/ctl/cluster/login_tls.h"
 #include "plugin/ctl/os/cluster_login.h"
 #include "plugin/ctl/os/terminal.h"
@@ -230,6 +231,27 @@ static unsigned connect_as(struct attempt *a, const struct ls_address *to,
     return number != 0 ? number : CR_UNKNOWN_ERROR;
 }
 
+/* Tells the accounts of one list apart. For free(). */
+static char *key_of(const struct ls_ctl_account *account)
+{
+    return ls_ctl_format("%d%d%s", account->admin != NULL, has_text(account->password),
+                         account->user != NULL ? account->user : "");
+}
+
+static void put_last_accepted_first(const char *address, struct ls_ctl_account *accounts,
+                                    size_t count)
+{
+    for (size_t i = 1; i < count; i++) {
+        const struct ls_ctl_account account = accounts[i];
+        LS_AUTO char *key = key_of(&account);
+
+        if (ls_login_memory_prefers(address, key)) {
+            memmove(accounts + 1, accounts, i * sizeof(*accounts));
+            accounts[0] = account;
+        }
+    }
+}
+
 /* Keeps the error of the first account. */
 static void try_login(struct attempt *a)
 {
@@ -245,9 +267,14 @@ static void try_login(struct attempt *a)
         ls_text_copy(a->error, sizeof(a->error), err.text);
         return;
     }
+    a->error_number = ls_login_memory_refusal(a->address, a->error, sizeof(a->error));
+    if (a->error_number != 0) {
+        return;
+    }
     bool scratch = ls_ctl_login_is_scratch(a->address);
     accounts[0] = (struct ls_ctl_account){.user = L.scratch_user, .password = L.scratch_password};
     size_t count = scratch ? 1 : list_accounts(by_socket, &admin, accounts);
+    put_last_accepted_first(a->address, accounts, count);
     for (size_t i = 0; i < count; i++) {
         unsigned number = connect_as(a, by_socket ? NULL : &to, &accounts[i], !scratch, error);
 
@@ -257,6 +284,13 @@ static void try_login(struct attempt *a)
         if (i == 0) {
             a->error_number = number;
             ls_text_copy(a->error, sizeof(a->error), error);
+        }
+        if (number == 0) {
+            LS_AUTO char *key = key_of(&accounts[i]);
+
+            ls_login_memory_accepted(a->address, key);
+        } else if (i + 1 == count && is_refusal_of_account(number)) {
+            ls_login_memory_refused(a->address, a->error_number, a->error);
         }
         /* A server that proves its certificate with the password fails so for a wrong one. */
         if (!is_refusal_of_account(number) && number != CR_SSL_CONNECTION_ERROR) {

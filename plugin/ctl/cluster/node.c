@@ -239,8 +239,8 @@ static bool read_status_socket(struct ls_ctl_node *n)
     return ok;
 }
 
-/* After a failed login: a server that is starting says what it is waiting for. */
-static void read_without_sql(struct ls_ctl_node *n)
+/* A server that is starting says what it is waiting for. */
+bool ls_ctl_refresh_without_sql(struct ls_ctl_node *n)
 {
     json_t *last = n->status;
     const char *doing;
@@ -250,7 +250,7 @@ static void read_without_sql(struct ls_ctl_node *n)
     json_decref(n->without_sql ? last : n->status);
     if (!n->without_sql) {
         n->status = last;
-        return;
+        return false;
     }
     n->provider = LS_CTL_LOCKSTEP;
     ls_text_copy(n->name, sizeof(n->name), ls_ctl_status(n, "wsrep_node_name"));
@@ -260,6 +260,7 @@ static void read_without_sql(struct ls_ctl_node *n)
         snprintf(n->error, sizeof(n->error), "the server is starting and takes no SQL yet%s%s",
                  doing[0] != '\0' ? ": " : "", doing);
     }
+    return true;
 }
 
 bool ls_ctl_refresh(struct ls_ctl_node *n)
@@ -338,7 +339,7 @@ bool ls_ctl_connect(struct ls_ctl_node *n)
     }
     if (!open_session(n)) {
         if (!ls_ctl_login_refused(n)) {
-            read_without_sql(n);
+            (void)ls_ctl_refresh_without_sql(n);
         }
         return false;
     }

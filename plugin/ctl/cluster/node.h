@@ -45,6 +45,8 @@ bool ls_ctl_connect(struct ls_ctl_node *n);
 void ls_ctl_disconnect(struct ls_ctl_node *n);
 /* Reads the status again. */
 bool ls_ctl_refresh(struct ls_ctl_node *n);
+/* Reads it from the status socket of a local node that is not connected. Returns n->without_sql. */
+bool ls_ctl_refresh_without_sql(struct ls_ctl_node *n);
 
 /* "" or the fallback if there is no such name. Valid until the next refresh or connect. */
 const char *ls_ctl_status(const struct ls_ctl_node *n, const char *name);

@@ -6,6 +6,7 @@
 #include "plugin/ctl/cluster/login.h"
 #include "plugin/ctl/cluster/wait.h"
 #include "wsrep/base/text.h"
+#include "wsrep/os/address.h"
 
 #include <string.h>
 
@@ -17,7 +18,8 @@ static const char *file;
 
 static const struct ls_ctl_option options[] = {
     {"from", "PATTERN",
-     "Accept the login only from these hosts, such as `10.0.0.%`, which must include all nodes. "
+     "Accept the login only from these hosts, such as `10.0.0.%`, which must include all nodes, "
+     "and from `localhost`. "
      "Default: as before, or all hosts.",
      .list = &request.from},
     {"rotate", NULL, "Choose a new password.", .flag = &request.rotate},
@@ -86,6 +88,51 @@ static bool all_have_node_certificates(void)
     return all;
 }
 
+/* As the server matches an account's host. True also where only its name lookup could tell. */
+static bool may_match(struct ls_ctl_node *n, const char *pattern, const char *host)
+{
+    const char *mask = strchr(pattern, '/');
+    const bool is_name = strchr(pattern, ':') == NULL && pattern[strspn(pattern, "0123456789.%_/")];
+
+    if (is_name || !ls_address_is_numeric(host)) {
+        return !is_name || strcmp(ls_ctl_variable(n, "skip_name_resolve"), "ON") != 0;
+    }
+    LS_AUTO char *network = ls_ctl_format("%.*s", (int)strcspn(pattern, "/"), pattern);
+    LS_AUTO char *matches =
+        mask != NULL
+            ? ls_ctl_value(n, "SELECT INET_ATON('%s') & INET_ATON('%s') <=> INET_ATON('%s')", host,
+                           mask + 1, network)
+            : ls_ctl_value(n, "SELECT '%s' LIKE '%s'", host, pattern);
+    return matches == NULL || strcmp(matches, "0") != 0;
+}
+
+/* Warns of each node that --from leaves out, and returns whether there is one. */
+static bool warn_of_excluded(struct ls_ctl_node *n)
+{
+    LS_AUTO_MEMBERS nodes = ls_ctl_expected(n);
+    bool found = false;
+
+    LS_EACH_MEMBER (m, &nodes) {
+        struct ls_address at;
+        bool included =
+            request.from.count == 0 || m->arbitrator ||
+            ls_address_parse_setting(m->group_address[0] ? m->group_address : m->address, 1, &at,
+                                     NULL) != LS_OK ||
+            ls_address_is_loopback(at.host) || ls_address_is_any(at.host);
+
+        for (size_t i = 0; !included && i < request.from.count; i++) {
+            included = may_match(n, request.from.items[i], at.host);
+        }
+        if (!included) {
+            ls_ctl_warn("--from leaves out %s, the address of %s. Its scrub, and lockstepctl on "
+                        "it, could no longer log in to the other nodes",
+                        at.host, m->name[0] != '\0' ? m->name : "a node");
+            found = true;
+        }
+    }
+    return found;
+}
+
 static enum ls_ctl_exit create(struct ls_ctl_node *n)
 {
     struct ls_ctl_admin admin, filed;
@@ -99,6 +146,11 @@ static enum ls_ctl_exit create(struct ls_ctl_node *n)
         return ls_ctl_fail(LS_CTL_REFUSED,
                            "%s is not a Synced node, so the other nodes would not get the login",
                            n->name);
+    }
+    enum ls_ctl_exit code = LS_CTL_OK;
+    if (warn_of_excluded(n) && !ls_ctl_common.dry_run &&
+        !ls_ctl_confirm(&code, "Restrict the login all the same?")) {
+        return code;
     }
     if (ls_ctl_common.dry_run) {
         ls_ctl_say(LS_CTL_PLAIN, "Would give the account " LS_CTL_ADMIN_USER " all privileges%s.",
@@ -169,7 +221,9 @@ const struct ls_ctl_command ls_ctl_admin_login_command = {
         "Creates the account `" LS_CTL_ADMIN_USER
         "` with all privileges and a random password, which replicates to every node's data "
         "directory, where root can read it and no SQL account can. Run it once, as root on any "
-        "Synced node of a Lockstep or Galera cluster. It can be repeated, and asks no question.\n\n"
+        "Synced node of a Lockstep or Galera cluster. It can be repeated, and asks only if "
+        "`--from` "
+        "leaves a node out.\n\n"
         "It exits with 1 if a node is missing, or does not accept the new login.",
     .options = options,
     .flags = LS_CTL_CONNECTS | LS_CTL_CHANGES,

@@ -68,6 +68,10 @@ static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
     LS_TRY(ls_local_server_need_local(n));
     (void)ls_ctl_connect(n);
     const char *path = ls_page_token_path(n);
+    if (renews && ls_ctl_status_number(n, "wsrep_cluster_size", 1) > 1) {
+        ls_ctl_warn("The other nodes keep their token, and show no names for the new one. Give "
+                    "this command's output to 'lockstepctl page --set-token' on each");
+    }
     if ((renews && ls_page_token_store(path, NULL, &err) != LS_OK) ||
         (takes_input && take_input(path, &err) != LS_OK)) {
         return ls_ctl_fail(LS_CTL_FAILED, "%s", err.text);

@@ -35,6 +35,7 @@
  *   ls-excerpt     finds the variables that show this node's problems (stats/excerpts.h)
  *   ls-status      serves the status socket, if the server has a socket file (stats/socket.h)
  *   ls-activity    serves the activity socket, likewise
+ *   ls-job-post    serves the socket for jobs, likewise (plugin/records/job.h)
  *
  * From their first use on:
  *   ls-log-write   writes a large entry (gcomm/log/large.h)

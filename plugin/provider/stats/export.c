@@ -50,6 +50,15 @@ void ls_export_close(struct ls_provider *p)
     ls_mutex_unlock(&gate);
 }
 
+void ls_export_post_job(const char *request)
+{
+    ls_mutex_lock(&gate);
+    if (in_use != NULL) {
+        (void)ls_jobs_post(in_use, request, NULL);
+    }
+    ls_mutex_unlock(&gate);
+}
+
 uint16_t ls_export_health_port(void)
 {
     return atomic_load(&health_port);
@@ -147,6 +156,9 @@ static void add_rows(struct ls_provider *p, enum lockstep_rows which, struct ls_
             rows->prefix = "missing_row";
             rows->count = 0;
             ls_members_add_missing_rows(all, rows);
+            rows->prefix = "outsider_row";
+            rows->count = 0;
+            ls_members_add_outsider_rows(all, rows);
             ls_trust_add_rows(&all->config.trust, rows);
             ls_excerpts_add_rows(all, rows);
         }

@@ -76,6 +76,9 @@ void ls_export_close(struct ls_provider *p);
 /* Calls fn for the whole table of variables.h, if a provider is in use. Returns 0. */
 int ls_export_each_variable(void (*fn)(void *ctx, const char *name, const char *value), void *ctx);
 
+/* Posts the status of a job (jobs.h), if a provider is in use. */
+void ls_export_post_job(const char *request);
+
 #pragma GCC visibility push(default)
 int lockstep_status_v1(struct lockstep_status *out);
 int lockstep_more_status_v1(struct lockstep_status *out);

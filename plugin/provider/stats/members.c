@@ -30,6 +30,7 @@ struct ls_members *ls_members_read(struct ls_provider *p)
     if (e != NULL) {
         ls_engine_get_stats(e, &all->stats);
         ls_engine_get_reports(e, &all->reports);
+        ls_engine_get_outsiders(e, &all->outsiders);
         ls_node_drop_engine(p);
     }
     ls_mutex_lock(&p->lock);
@@ -348,6 +349,19 @@ void ls_members_add_missing_rows(const struct ls_members *all, struct ls_status_
         if (k != NULL && m->no_data && k->report.applied > 0) {
             ls_rows_set_number(row, "keeps_commits", k->report.applied);
         }
+        ls_rows_add(rows, row);
+    }
+}
+
+void ls_members_add_outsider_rows(const struct ls_members *all, struct ls_status_rows *rows)
+{
+    for (uint32_t i = 0; i < all->outsiders.count; i++) {
+        const struct ls_outsider *o = &all->outsiders.at[i];
+        json_t *row = json_object();
+
+        json_object_set_new(row, "name", ls_rows_string(o->name));
+        ls_rows_set_text(row, "group_address", o->addr);
+        ls_rows_set_text(row, "cluster_uuid", LS_UUID_STR(&o->group));
         ls_rows_add(rows, row);
     }
 }

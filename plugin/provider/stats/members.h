@@ -5,6 +5,7 @@
 #include "plugin/provider/stats/rows.h"
 
 #include "gcomm/engine/engine.h"
+#include "gcomm/engine/outsiders.h"
 
 struct ls_provider;
 
@@ -13,6 +14,7 @@ struct ls_members {
     char left_because[400];
     struct ls_engine_stats stats;
     struct ls_member_reports reports;
+    struct ls_outsiders outsiders;
     struct ls_config config;
     struct ls_member self; /* as in config; if it is not there, only id, name and incoming */
     int64_t ordered, applied;
@@ -36,5 +38,6 @@ int64_t ls_members_lag_seqnos(const struct ls_members *all);
 void ls_members_add_rows(const struct ls_members *all, struct ls_status_rows *rows);
 /* A row for each node that the cluster expects and that is no member. */
 void ls_members_add_missing_rows(const struct ls_members *all, struct ls_status_rows *rows);
+void ls_members_add_outsider_rows(const struct ls_members *all, struct ls_status_rows *rows);
 
 #endif

@@ -1,5 +1,6 @@
 /* Answers each connection to the status socket with the exported status. The activity socket has a
- * thread of its own, because its answer can wait for the server. */
+ * thread of its own, because its answer can wait for the server, and so has the socket for jobs,
+ * which waits for its clients. */
 #include "plugin/provider/stats/socket.h"
 
 #include "plugin/provider/mariadb/server/abi/symbols.h"
@@ -9,6 +10,7 @@
 #include "plugin/provider/stats/export.h"
 #include "plugin/records/activity.h"
 
+#include "plugin/records/job.h"
 #include "wsrep/base/alloc.h"
 #include "wsrep/base/logger.h"
 #include "wsrep/base/status_socket.h"
@@ -30,7 +32,7 @@
 #define SLOW_START_US 900000 /* a quicker start needs no health endpoint */
 
 struct server {
-    void (*write)(FILE *out);
+    void (*write)(FILE *out); /* NULL: the socket for jobs */
     char path[256];
     ls_thread thread;
     bool started;
@@ -89,7 +91,19 @@ static void write_status(FILE *out)
 
 /* The server loads one provider at a time. */
 static struct server status_server = {.write = write_status, .lock = LS_MUTEX_STATIC},
-                     activity_server = {.write = ls_activity_write, .lock = LS_MUTEX_STATIC};
+                     activity_server = {.write = ls_activity_write, .lock = LS_MUTEX_STATIC},
+                     job_server = {.lock = LS_MUTEX_STATIC};
+
+static void take_job(int connection)
+{
+    char request[2 * LS_JOB_DATA_MAX + 64];
+
+    if (ls_unix_take_request(connection, request, sizeof(request), SEND_US) &&
+        strncmp(request, LS_JOB_TRIALS ",", strlen(LS_JOB_TRIALS ",")) == 0) {
+        ls_export_post_job(request);
+    }
+    ls_listen_close(connection);
+}
 
 static void answer(const struct server *s, int connection)
 {
@@ -123,7 +137,9 @@ static void serve_once(struct server *s)
     int64_t before_us = ls_clock_us();
     int connection = ls_listen_accept(s->fd, CHECK_MS);
 
-    if (connection >= 0) {
+    if (connection >= 0 && s->write == NULL) {
+        take_job(connection);
+    } else if (connection >= 0) {
         answer(s, connection);
     } else if (ls_clock_us() - before_us >= RETRY_US) {
         restore_file(s);
@@ -147,7 +163,7 @@ static void *serve_status(void *arg)
     return NULL;
 }
 
-static void *serve_activity(void *arg)
+static void *serve(void *arg)
 {
     struct server *s = arg;
 
@@ -177,7 +193,7 @@ void ls_status_socket_start(void)
 {
     const char *socket = ls_symbols.socket_path != NULL ? *ls_symbols.socket_path : NULL;
     struct ls_error err = {.text = "cannot start a thread"};
-    struct server *s = &status_server, *a = &activity_server;
+    struct server *s = &status_server, *a = &activity_server, *j = &job_server;
 
     if (s->started || socket == NULL || socket[0] == '\0' || socket[0] == '@') {
         return; /* no server, or one whose socket is no file */
@@ -189,8 +205,13 @@ void ls_status_socket_start(void)
         ls_info("There is no status socket: %s. lockstepctl and lockstep-health cannot show this "
                 "node until it takes SQL",
                 err.text);
-    } else if (open_socket(a, socket, LS_ACTIVITY_SOCKET_SUFFIX, NULL)) {
-        note_start(a, ls_thread_start(&a->thread, "ls-activity", serve_activity, a));
+        return;
+    }
+    if (open_socket(a, socket, LS_ACTIVITY_SOCKET_SUFFIX, NULL)) {
+        note_start(a, ls_thread_start(&a->thread, "ls-activity", serve, a));
+    }
+    if (open_socket(j, socket, LS_JOB_SOCKET_SUFFIX, NULL)) {
+        note_start(j, ls_thread_start(&j->thread, "ls-job-post", serve, j));
     }
 }
 
@@ -211,6 +232,7 @@ static void stop(struct server *s)
 
 void ls_status_socket_stop(void)
 {
+    stop(&job_server);
     stop(&activity_server);
     stop(&status_server);
 }

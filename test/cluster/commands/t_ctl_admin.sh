@@ -64,7 +64,7 @@ done
 expect "and for alter" root_exits 0 2 alter t.a "MODIFY v INT" --yes --user=admin --password=secret
 
 expect "a new password, for the nodes' network only" root_exits 0 3 admin-login --rotate --from "$LS_NET.%" --connect-timeout=30
-expect_same "leaves one account" "$LS_NET.%" "$(sql 3 "SELECT Host FROM mysql.user WHERE User = 'lockstep_admin'")"
+expect_same "leaves that account, and one for the socket" "$LS_NET.%,localhost" "$(sql 3 "SELECT GROUP_CONCAT(Host ORDER BY Host) FROM mysql.user WHERE User = 'lockstep_admin'")"
 expect "another node follows" root_exits 0 1 verify
 expect "the old password is refused" exits_with 3 in_space 1 "$(ctl_program)" --defaults-file="$LS_WORK/admin.cnf" \
     status --node "$(node_host 2)"

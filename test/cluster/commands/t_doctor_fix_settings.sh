@@ -108,6 +108,7 @@ follow privileges "can see" "Grant it REFERENCES ON *.*" sql 1 "GRANT REFERENCES
 consult() { examine_files 1; }
 configure 1 wsrep_cluster_address=gcomm://
 follow bootstrap "" "List all nodes in wsrep_cluster_address" configure 1 "wsrep_cluster_address=$(cluster_address)"
+advised backups "takes no backups" "lockstepctl backup setup"
 printf '[lockstepctl]\narchive-dir=%s\n' "$LS_WORK/archive" >>"$(node_dir 1)/my.cnf"
 with_files() { exits_with 0 "$(ctl_program)" --defaults-file="$(node_dir 1)/my.cnf" "$@"; }
 advised archive "is unknown" 'Take a backup with `lockstepctl backup`'

@@ -11,7 +11,9 @@
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/cluster/facts.h"
 #include "plugin/ctl/cluster/jobs.h"
+#include "plugin/ctl/cluster/login.h"
 #include "plugin/ctl/cluster/members.h"
+#include "plugin/ctl/cluster/trials.h"
 #include "plugin/ctl/cmd/backup/backup.h"
 #include "plugin/ctl/cmd/backup/turn.h"
 #include "plugin/problems/backup.h"
@@ -412,11 +414,25 @@ static enum ls_ctl_exit work(struct routine *r)
     return code;
 }
 
+/* Only a login as the timer's counts, and not one with an account on the command line. */
+static void post_login(struct ls_ctl_node *n)
+{
+    LS_AUTO char *cause = ls_ctl_login_refused(n) ? ls_ctl_trial_cause(n) : NULL;
+    json_auto_t *texts = json_pack("{s:o}", LS_TRIAL_BACKUP, ls_ctl_json_text(cause));
+
+    if (ls_ctl_login.accounts != LS_CTL_OWN_ONLY &&
+        (n->mysql != NULL || (cause != NULL && ls_ctl_refresh_without_sql(n)))) {
+        ls_ctl_trials_post(n, texts);
+    }
+}
+
 static enum ls_ctl_exit attend(struct routine *r)
 {
     struct ls_error err = {};
+    const bool is_connected = ls_ctl_connect(r->node);
 
-    if (!ls_ctl_connect(r->node)) {
+    post_login(r->node);
+    if (!is_connected) {
         return ls_ctl_fail(LS_CTL_FAILED, "%s: %s", r->node->name, r->node->error);
     }
     if (r->node->provider == LS_CTL_GALERA) {

@@ -1,4 +1,6 @@
 /* Checks of settings that can lose data, or make nodes diverge or leave. */
+#include "plugin/ctl/archive/store/store.h"
+#include "plugin/ctl/cluster/jobs.h"
 #include "plugin/ctl/cmd/doctor/checks.h"
 
 #include "plugin/ctl/archive/health/health.h"
@@ -6,6 +8,7 @@
 
 #include "plugin/ctl/cli/option_file.h"
 #include "plugin/problems/units.h"
+#include "plugin/records/job.h"
 
 #include <string.h>
 #include <strings.h>
@@ -296,6 +299,23 @@ static void check_archive(struct ls_doctor *d)
     }
 }
 
+/* A note, since other programs may take them. */
+static void check_backups(struct ls_doctor *d)
+{
+    const struct ls_ctl_node *n = ls_doctor_first_synced(d);
+    LS_AUTO char *store = ls_store_configured();
+
+    if (n != NULL && ls_ctl_has_jobs(n) && store == NULL &&
+        ls_ctl_job_number(n, LS_JOB_BACKUP, "every") == 0) {
+        ls_doctor_report(
+            d, NULL, LS_DOCTOR_NOTE,
+            "Run `lockstepctl backup setup DIR` on each node, unless another program "
+            "takes backups.",
+            "Lockstep takes no backups of this cluster. A wrong DROP or DELETE reaches "
+            "all nodes at once.");
+    }
+}
+
 const struct ls_doctor_check ls_doctor_safety_checks[] = {
     {"durability", .node = check_durability},
     {"binary-log", .node = check_binary_log},
@@ -308,6 +328,7 @@ const struct ls_doctor_check ls_doctor_safety_checks[] = {
     {"sst-method", .node = check_sst_method},
     {"sst-tables", .cluster = ls_doctor_check_outside_tables},
     {"archive", .cluster = check_archive},
+    {"backups", .cluster = check_backups},
     {"connections", .node = check_connections},
     {"isolation", .node = check_isolation},
     {0},

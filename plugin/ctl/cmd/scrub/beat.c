@@ -4,6 +4,7 @@
 #include "plugin/ctl/cli/interrupt.h"
 #include "plugin/ctl/cluster/jobs.h"
 #include "plugin/ctl/cmd/scrub/survey.h"
+#include "plugin/ctl/cmd/scrub/trials.h"
 #include "plugin/problems/jobs.h"
 #include "plugin/problems/scrub.h"
 #include "wsrep/os/clock.h"
@@ -89,6 +90,8 @@ void ls_scrub_beat_start(struct ls_scrub_beat *b, const char *address)
     b->node = ls_ctl_node_new(address);
     b->started[0] = ls_thread_start(&b->threads[0], "ls-scrub-beat", keep_beating, b);
     b->started[1] = ls_thread_start(&b->threads[1], "ls-scrub-survey", keep_surveying, b);
+    b->started[2] =
+        ls_thread_start(&b->threads[2], "ls-scrub-trials", ls_scrub_keep_trying, b->node->address);
 }
 
 void ls_scrub_beat_join(struct ls_scrub_beat *b)

@@ -15,13 +15,13 @@ struct ls_scrub_beat {
     atomic_bool able;
     atomic_bool posts; /* the last beat was this service's */
     struct ls_ctl_node *node;
-    ls_thread threads[2];
-    bool started[2];
+    ls_thread threads[3];
+    bool started[3];
     ls_mutex lock;
     json_t *findings; /* of the last survey; NULL: there is none. Guarded by the lock */
 };
 
-/* Starts both threads, for the node at this address. */
+/* Starts these threads and that of trials.h, for the node at this address. */
 void ls_scrub_beat_start(struct ls_scrub_beat *b, const char *address);
 /* Waits for the threads, which end when the command is interrupted, and frees what `b` has. */
 void ls_scrub_beat_join(struct ls_scrub_beat *b);

@@ -4,6 +4,7 @@
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/cluster/clear_text.h"
 #include "plugin/ctl/cluster/jobs.h"
+#include "plugin/ctl/cluster/login_memory.h"
 #include "plugin/ctl/cluster/members.h"
 #include "plugin/ctl/cluster/privileges.h"
 #include "plugin/ctl/cmd/scrub/beat.h"
@@ -285,6 +286,7 @@ static enum ls_ctl_exit keep_scrubbing(struct daemon *d)
 {
     int64_t tick_us = interval_us < TICK_US ? interval_us : TICK_US;
 
+    ls_login_memory_back_off();
     ls_scrub_beat_start(&d->beat, d->local->address);
     while (!ls_ctl_interrupted()) {
         enum round round = one_round(d);

@@ -8,12 +8,15 @@
 #include "plugin/ctl/cluster/login.h"
 #include "plugin/ctl/cluster/proxy_protocol.h"
 #include "plugin/ctl/cluster/scheduled_events.h"
+#include "plugin/ctl/host/donor_trial.h"
 #include "plugin/problems/jobs.h"
 #include "plugin/problems/members.h"
 #include "plugin/problems/missing.h"
 #include "plugin/problems/node.h"
 #include "plugin/problems/scrub.h"
+#include "plugin/problems/trials.h"
 #include "plugin/problems/writer.h"
+#include "plugin/records/job.h"
 #include "wsrep/base/status_socket.h"
 
 #include <mysqld_error.h>
@@ -67,6 +70,7 @@ static void check_node(struct ls_problems *p, const struct ls_ctl_node *n,
     }
     ls_problems_of_node(p, &f);
     ls_problems_of_setup(p, &f);
+    ls_problems_of_outsiders(p, &f);
     if (n->provider == LS_CTL_LOCKSTEP && n->mysql != NULL && !has(n, "lockstep_version")) {
         ls_problems_add(p, LS_LEVEL_NOTE, LS_PROBLEM_NO_PLUGIN, n->name,
                         "has no status plugin, so some checks are skipped");
@@ -98,6 +102,18 @@ static void check_cluster(struct ls_problems *p, const struct ls_ctl_cluster *c,
     }
 }
 
+/* The scrub's service may not run here. A failure that it has posted is not repeated. */
+static void try_as_donor(struct ls_problems *p, struct ls_ctl_node *n, const json_t *trials)
+{
+    if (ls_ctl_is_synced(n) && ls_trial_find(trials, n->name, LS_TRIAL_SST) == NULL) {
+        LS_AUTO char *cause = ls_donor_trial(n, false);
+
+        if (cause != NULL) {
+            ls_problems_of_trial(p, n->name, LS_TRIAL_SST, cause);
+        }
+    }
+}
+
 json_t *ls_ctl_problems(const struct ls_ctl_cluster *c, const struct ls_ctl_node *witness,
                         const json_t *rows, json_t *const *row_of)
 {
@@ -123,5 +139,8 @@ json_t *ls_ctl_problems(const struct ls_ctl_cluster *c, const struct ls_ctl_node
     /* What the scrub has posted is older than what was just found. */
     json_object_del(json_object_get(jobs, LS_JOB_SCRUB_BEAT), LS_SCRUB_FINDINGS);
     ls_problems_of_jobs(&p, jobs);
+    if (c->count > 0) {
+        try_as_donor(&p, c->nodes[0], json_object_get(jobs, LS_JOB_TRIALS));
+    }
     return ls_problems_finish(&p);
 }
