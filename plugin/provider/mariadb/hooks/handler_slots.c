@@ -92,17 +92,14 @@ ls_slot_function **ls_handler_slot(ls_slot_function *inherited)
 
 ls_slot_function **ls_handler_partition_slot(ls_slot_function **slot, ls_slot_function *inherited)
 {
-    static struct memory memory;
-    static const void *handler;
     ls_slot_function **known = ls_handler_slot(inherited);
+    ls_slot_function **table =
+        known != NULL ? ls_handler_table_of(ls_symbols.find_engine(NULL, LS_DB_TYPE_PARTITION_DB))
+                      : NULL;
 
-    if (known != NULL && handler == NULL) {
-        handler = make_handler(&memory, ls_symbols.find_engine(NULL, LS_DB_TYPE_PARTITION_DB));
-    }
-    if (known == NULL || handler == NULL) {
+    if (table == NULL) {
         return NULL;
     }
     ls_slot_function **innodb = *(ls_slot_function * *const *)ls_handler_sample();
-    ls_slot_function **table = *(ls_slot_function * *const *)handler;
     return table[known - innodb] == inherited ? table + (slot - innodb) : NULL;
 }
