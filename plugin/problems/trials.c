@@ -97,7 +97,8 @@ void ls_problems_of_trials(struct ls_problems *p, const json_t *job)
 
         if (!ls_trial_has_lapsed(job, entry)) {
             ls_problems_of_trial(p, ls_problems_field(entry, "node"),
-                                 ls_problems_field(entry, "kind"), ls_problems_field(entry, "text"));
+                                 ls_problems_field(entry, "kind"),
+                                 ls_problems_field(entry, "text"));
         }
     }
     compare_tokens(p, job);

@@ -42,6 +42,14 @@ static bool has_argument(const char *name, const char *value)
            (strcmp(name, "time_zone") != 0 || needs_no_table(value));
 }
 
+/* The SST scripts take the usual spelling of this one out of the server's arguments, and pass it to
+ * mariabackup, which rejects it. Every option of a plugin also has this second name. */
+static const char *spelling_of(const char *name)
+{
+    return strcmp(name, "innodb_buffer_pool_size") == 0 ? "plugin-innodb_buffer_pool_size"
+                                                        : ls_shared_argument_name(name);
+}
+
 void ls_shared_arguments(const char *name, const char *value, char out[LS_SHARED_ARGUMENTS_SIZE])
 {
     int size = 0;
@@ -57,8 +65,8 @@ void ls_shared_arguments(const char *name, const char *value, char out[LS_SHARED
         size = snprintf(out, LS_SHARED_ARGUMENTS_SIZE, ARGUMENT, "character_set_server",
                         len < CHARSET_MAX ? (int)len : CHARSET_MAX, value);
     }
-    snprintf(out + size, LS_SHARED_ARGUMENTS_SIZE - (size_t)size, ARGUMENT,
-             ls_shared_argument_name(name), (int)strlen(value), value);
+    snprintf(out + size, LS_SHARED_ARGUMENTS_SIZE - (size_t)size, ARGUMENT, spelling_of(name),
+             (int)strlen(value), value);
 }
 
 bool ls_shared_is_ignored(void)

@@ -16,7 +16,8 @@
 #define REPEAT_US INT64_C(600000000)
 #define UNDECIDED_US INT64_C(30000000)
 #define TIMEOUT_S 5
-#define FIRST_VERSION_WITH_OWN_ACCOUNT 110600 /* it creates one for each SST, unless it is given */
+#define FIRST_VERSION_WITH_OWN_ACCOUNT 110600 /* it creates one for each SST, unless it is given   \
+                                               */
 #define UNLIMITED_PASSWORD_ERRORS INT64_C(4294967295)
 
 /* The last value of each option, by who reads it. */
@@ -98,7 +99,8 @@ static void read_login(const char *user, void *ctx)
     const size_t size = strcspn(auth, ":");
     if (size > 0 || option(backup, "user") == NULL) {
         json_object_set_new(backup, "user",
-                            size > 0 ? json_stringn_nocheck(auth, size) : json_string_nocheck(user));
+                            size > 0 ? json_stringn_nocheck(auth, size)
+                                     : json_string_nocheck(user));
     }
     if (option(backup, "password") == NULL) {
         json_object_set_new(backup, "password",
@@ -207,8 +209,8 @@ char *ls_donor_trial(struct ls_ctl_node *n, bool is_service)
     static char *tried, *cause;
     static int64_t due_us;
     const char *method = ls_ctl_variable(n, "wsrep_sst_method");
-    const bool may_block = ls_ctl_json_number(n->variables, "max_password_errors", 0) <
-                           UNLIMITED_PASSWORD_ERRORS;
+    const bool may_block =
+        ls_ctl_json_number(n->variables, "max_password_errors", 0) < UNLIMITED_PASSWORD_ERRORS;
     struct trial t = {.local = n};
 
     if ((strcmp(method, "mariabackup") != 0 && strcmp(method, "mariadb-backup") != 0) ||

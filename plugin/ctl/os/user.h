@@ -11,7 +11,6 @@ char *ls_user_home(void);
 /* Calls fn with the user's name, on a thread that acts as the owner of this file: it opens only
  * that user's files, and a Unix socket's peer sees that user. Waits for it. False: fn was not
  * called, because we are another user and may not change. */
-bool ls_user_call_as_owner(const char *path, void (*fn)(const char *user, void *ctx),
-                               void *ctx);
+bool ls_user_call_as_owner(const char *path, void (*fn)(const char *user, void *ctx), void *ctx);
 
 #endif

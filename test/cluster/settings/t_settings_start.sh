@@ -1,9 +1,10 @@
 # shellcheck shell=bash disable=SC2016 # for eval
 # Before its first connection, a restarted node has each variable of `lockstepctl set` as if it were in its option file.
-# So it deletes no binary log that the cluster keeps. A setting that is taken back then returns to the option file's value.
+# So it deletes no binary log that the cluster keeps, and SSTs work. A setting that is taken back then returns to the option file's value.
 # shellcheck source=test/cluster/settings.sh
 . "$(dirname "$0")/settings.sh"
 profile_without password "the list of variables is taken by init_file"
+SST=mariabackup
 test_begin
 must with_plugin
 NODE_CNF+=$'\nlog-bin=binlog\nlog-slave-updates\nexpire_logs_days=10\ncharacter-set-server=utf8mb4\nloose-max-allowed-pack=32M\nmax-user-connections=250'
@@ -19,7 +20,7 @@ mkdir "$LS_WORK/all"
 sql 1 "SELECT LOWER(variable_name), global_value, variable_type, numeric_min_value, numeric_max_value, numeric_block_size, enum_value_list
     FROM information_schema.system_variables WHERE variable_scope <> 'SESSION ONLY' AND (variable_type <> 'VARCHAR' OR global_value <> '')
     ORDER BY 1" | python3 "$(dirname "$0")/other_values.py" >"$LS_WORK/all/lockstep-settings.dat"
-mapfile -t lines < <("$(ctl_program)" --no-defaults set --start-options "$LS_WORK/all" | sed 's/^--loose-//' |
+mapfile -t lines < <("$(ctl_program)" --no-defaults set --start-options "$LS_WORK/all" | sed -E 's/^--loose-(plugin-)?//' |
     grep -vE '^(character_set_server|require_secure_transport|tcp_nodelay|thread_pool_size|innodb_lru_flush_size)=')
 mapfile -t settings < <(printf '%s\n' "${lines[@]}" | sed 's/^default_time_zone=/time_zone=/; s/^transaction_isolation=/tx_isolation=/')
 expect "there are ${#settings[@]} variables" test "${#settings[@]}" -gt 150
@@ -51,6 +52,13 @@ expect_same "each has changed" "none" "none$(printf '%s\n' "${settings[@]%%=*}" 
 expect "so have the provider's options" grep -qE 'gcs.fc_limit = 77;.*log.retention = (P3D|PT259200)' "$(node_dir 1)/first"
 expect "the old binary log is kept" test -f "$old"
 expect "no argument was wrong" eval '! log_says 1 "unknown variable .loose-[a-z_]*=|Error while setting value"'
+
+# The SST scripts pass a server's arguments on to mariabackup.
+must node_stop 2
+must rm "$(node_dir 2)/data/grastate.dat"
+log_mark 2
+expect "a donor and a joiner with these arguments complete an SST" start_as_service 2
+expect "  which was one" log_adds 2 "SST received:"
 
 must ctl_exits 0 1 set --reset "${settings[@]%%=*}" log.retention gcs.fc_limit
 must ctl_exits 0 1 set --list --json
