@@ -188,6 +188,39 @@ static void keep_known_flags(const char *value, const char *known, char out[LINE
     }
 }
 
+/* Returns the value without the table, or NULL if only a restart can bring it. */
+static const char *own_value(const struct round *r, const char *name)
+{
+    if (json_object_get(started_with, name) == NULL || ls_shared_is_option(name)) {
+        return text_of(own, name);
+    }
+    if (file_values == NULL) {
+        file_values = ls_file_values_read(r->p->server.data_dir, arguments.text);
+    }
+    return ls_file_value(file_values, name);
+}
+
+/* False: it has met a lock, and is to be repeated. */
+static bool take_back(struct round *r, const char *name)
+{
+    const char *value = ls_shared_kind_of(name) == LS_SHARED_LIVE ? own_value(r, name) : NULL;
+    struct ls_error err = {};
+
+    if (value == NULL) {
+        return true;
+    }
+    const unsigned error = ls_globals_set(&r->session, name, value, &err);
+    if (error == 0) {
+        ls_info("The cluster's setting %s was taken back. It is %s again", name, value);
+        json_object_set_new(own, name, json_string(value));
+        json_object_del(started_with, name);
+    } else if (!ls_local_sql_has_met_lock(error)) {
+        ls_warn("Cannot return %s to %s: %s. Restart this node to get that value", name, value,
+                err.text);
+    }
+    return !ls_local_sql_has_met_lock(error);
+}
+
 /* Returns what `done` is to have for this row. */
 static json_t *take_new(struct round *r, const char *name, const json_t *row, json_int_t attempts)
 {
@@ -207,6 +240,11 @@ static json_t *take_new(struct round *r, const char *name, const json_t *row, js
         if (ok) {
             ls_info("Took the cluster's setting %s=%s", name, value);
         }
+    }
+    /* The start options are not tried, so the server may have this very value from them. */
+    if (!ok && is_final &&
+        json_equal(json_object_get(started_with, name), json_object_get(row, "value"))) {
+        is_final = take_back(r, name);
     }
     if (!ok && is_final) {
         ls_warn("Cannot take the cluster's setting %.64s: %s. This node goes on without it. Give "
@@ -249,39 +287,6 @@ static void follow_row(struct round *r, const char *name, const json_t *row)
     if (ls_shared_kind_of(name) == LS_SHARED_AT_START) {
         follow_at_start(r, name, usable);
     }
-}
-
-/* Returns the value without the table, or NULL if only a restart can bring it. */
-static const char *own_value(const struct round *r, const char *name)
-{
-    if (json_object_get(started_with, name) == NULL || ls_shared_is_option(name)) {
-        return text_of(own, name);
-    }
-    if (file_values == NULL) {
-        file_values = ls_file_values_read(r->p->server.data_dir, arguments.text);
-    }
-    return ls_file_value(file_values, name);
-}
-
-/* False: it has met a lock, and is to be repeated. */
-static bool take_back(struct round *r, const char *name)
-{
-    const char *value = ls_shared_kind_of(name) == LS_SHARED_LIVE ? own_value(r, name) : NULL;
-    struct ls_error err = {};
-
-    if (value == NULL) {
-        return true;
-    }
-    const unsigned error = ls_globals_set(&r->session, name, value, &err);
-    if (error == 0) {
-        ls_info("The cluster's setting %s was taken back. It is %s again", name, value);
-        json_object_set_new(own, name, json_string(value));
-        json_object_del(started_with, name);
-    } else if (!ls_local_sql_has_met_lock(error)) {
-        ls_warn("Cannot return %s to %s: %s. Restart this node to get that value", name, value,
-                err.text);
-    }
-    return !ls_local_sql_has_met_lock(error);
 }
 
 static void follow_rows(struct round *r)

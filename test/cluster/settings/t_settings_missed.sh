@@ -59,3 +59,9 @@ log_mark 3
 must start_as_service 3
 expect "a node starts with the valid lines of a copy that has wrong ones" log_adds 3 "Starting with the cluster's setting lock_wait_timeout=77"
 expect "  and then follows the table" has 3 "time_zone = '+03:00' AND @@GLOBAL.lock_wait_timeout <> 77 AND NOT @@require_secure_transport" 1
+
+must node_stop 3
+must sql 1 "INSERT INTO mysql.lockstep_settings VALUES ('require_secure_transport', 'ON', NOW(), '')"
+echo require_secure_transport=ON >"$(node_dir 3)/data/lockstep-settings.dat"
+must start_as_service 3 --skip-ssl
+expect "a node that has lost its certificate drops a setting that would refuse all its clients" eventually has 3 require_secure_transport 0
