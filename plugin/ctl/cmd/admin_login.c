@@ -133,6 +133,31 @@ static bool warn_of_excluded(struct ls_ctl_node *n)
     return found;
 }
 
+/* These are an operator's own choice, so they are not taken back. ssl_type 1 is REQUIRE SSL. */
+static void explain_restrictions(struct ls_ctl_node *n)
+{
+    json_auto_t *accounts = ls_ctl_rows(
+        n,
+        "SELECT QUOTE(Host) AS host, JSON_VALUE(Priv, '$.ssl_type') > 1 AS needs_certificate, "
+        "JSON_CONTAINS(Priv, 'true', '$.account_locked') AS is_locked FROM mysql.global_priv WHERE "
+        "User = '%s'",
+        LS_CTL_ADMIN_USER);
+
+    LS_EACH_JSON (row, accounts) {
+        LS_AUTO char *account =
+            ls_ctl_format(LS_CTL_ADMIN_USER "@%s", ls_ctl_json_get(row, "host"));
+
+        if (ls_ctl_json_number(row, "needs_certificate", 0) != 0) {
+            ls_ctl_warn("%s requires a client certificate, which the admin login lacks. Run: ALTER "
+                        "USER %s REQUIRE NONE",
+                        account, account);
+        }
+        if (ls_ctl_json_number(row, "is_locked", 0) != 0) {
+            ls_ctl_warn("%s is locked. Run: ALTER USER %s ACCOUNT UNLOCK", account, account);
+        }
+    }
+}
+
 static enum ls_ctl_exit create(struct ls_ctl_node *n)
 {
     struct ls_ctl_admin admin, filed;
@@ -177,7 +202,11 @@ static enum ls_ctl_exit create(struct ls_ctl_node *n)
     if (rc != LS_OK) {
         return ls_ctl_fail(rc == LS_E_EXISTS ? LS_CTL_REFUSED : LS_CTL_FAILED, "%s", err.text);
     }
-    return try_nodes();
+    code = try_nodes();
+    if (code != LS_CTL_OK) {
+        explain_restrictions(n);
+    }
+    return code;
 }
 
 /* The server takes any text for a host. An empty one means all hosts, and a list or a prefix length

@@ -4,6 +4,7 @@
 #include "plugin/ctl/cli/option_file.h"
 #include "plugin/ctl/cluster/login.h"
 #include "plugin/ctl/cluster/privileges.h"
+#include "plugin/ctl/host/backup_options.h"
 #include "plugin/ctl/os/host.h"
 #include "plugin/ctl/os/user.h"
 #include "wsrep/os/clock.h"
@@ -16,8 +17,9 @@
 #define REPEAT_US INT64_C(600000000)
 #define UNDECIDED_US INT64_C(30000000)
 #define TIMEOUT_S 5
-#define FIRST_VERSION_WITH_OWN_ACCOUNT 110600 /* it creates one for each SST, unless it is given   \
-                                               */
+#define FIRST_VERSION_WITH_OWN_ACCOUNT                                                             \
+    110600 /* it creates one for each SST, unless it is given                                      \
+            */
 #define UNLIMITED_PASSWORD_ERRORS INT64_C(4294967295)
 
 /* The last value of each option, by who reads it. */
@@ -176,7 +178,8 @@ static void try_login(const char *user, void *ctx)
     t->is_decided = t->cause != NULL || n->error_number == 0;
 }
 
-static bool has_backup_program(const struct ls_ctl_node *n)
+/* For free(); NULL if it is not installed. */
+static char *find_backup_program(const struct ls_ctl_node *n)
 {
     static const char *const names[] = {"mariadb-backup", "mariabackup"};
 
@@ -185,10 +188,28 @@ static bool has_backup_program(const struct ls_ctl_node *n)
         LS_AUTO char *own = ls_ctl_format("%s/bin/%s", ls_ctl_variable(n, "basedir"), names[i]);
 
         if (found != NULL || ls_file_exists(own)) {
-            return true;
+            return ls_ctl_format("%s", found != NULL ? found : own);
         }
     }
-    return false;
+    return NULL;
+}
+
+/* For free(); NULL if the program would start. */
+static char *try_program(const struct ls_ctl_node *n)
+{
+    static char *complaint;
+    static int64_t due_us;
+    LS_AUTO char *program = find_backup_program(n);
+
+    if (program == NULL) {
+        return ls_ctl_format("%s", "mariadb-backup is not installed");
+    }
+    if (ls_clock_us() >= due_us) {
+        free(complaint);
+        complaint = ls_backup_options_complaint(program, n->address);
+        due_us = ls_clock_us() + UNDECIDED_US;
+    }
+    return complaint != NULL ? ls_ctl_format("%s", complaint) : NULL;
 }
 
 /* What a trial depends on, for free(); NULL if that cannot be read now. */
@@ -217,8 +238,9 @@ char *ls_donor_trial(struct ls_ctl_node *n, bool is_service)
         !ls_ctl_is_configured(n)) {
         return NULL;
     }
-    if (!has_backup_program(n)) {
-        return ls_ctl_format("%s", "mariadb-backup is not installed");
+    char *of_program = try_program(n);
+    if (of_program != NULL) {
+        return of_program;
     }
     (void)ls_user_call_as_owner(n->address, read_login, &t);
     json_auto_t *login = t.login;

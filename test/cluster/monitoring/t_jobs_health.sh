@@ -39,6 +39,13 @@ say "  the account for SST"
 for i in 1 2; do must sql $i "SET GLOBAL wsrep_sst_method = 'mariabackup'"; done
 log_mark 1 2
 expect "a default cluster is healthy" eventually root_exits 0 1 status
+must cp "$(node_dir 1)/my.cnf" "$LS_WORK/right.cnf"
+printf '[mariabackup]\nloose-unheard-of=1\n' >>"$(node_dir 1)/my.cnf"
+expect "also with a loose option that mariadb-backup lacks" root_exits 0 1 --defaults-file="$LS_WORK/home1/.my.cnf" status
+echo pasword=secret >>"$(node_dir 1)/my.cnf"
+expect "but not with one that it rejects" root_exits 1 1 --defaults-file="$LS_WORK/home1/.my.cnf" status
+expect "which is named without its value" eval "ctl_said \"rejects the option 'pasword'\" && ! ctl_said secret"
+must cp "$LS_WORK/right.cnf" "$(node_dir 1)/my.cnf"
 must sql 1 "RENAME USER mysql@localhost TO former@localhost"
 expect "without the account, status fails without any service" root_exits 1 1 status
 expect "and says why" ctl_said "node1.*could not serve an SST.*Access denied for user 'mysql'"
@@ -73,6 +80,13 @@ expect "--yes applies it" root_exits 1 1 admin-login --from "$(node_host 2)" --y
 expect "node1's scrub reports that" eventually alerts "('scrub', 'node1') in a and ('scrub', 'node2') not in a"
 expect "--from with all nodes asks nothing" root_exits 0 1 admin-login --from "$LS_NET.%" --connect-timeout=30
 expect "and cures it" eventually alerts "not a"
+must sql 1 "ALTER USER lockstep_admin@'$LS_NET.%' REQUIRE X509 ACCOUNT LOCK"
+expect "admin-login fails for an account that is locked and requires a certificate" root_exits 1 1 admin-login --connect-timeout=3
+for cure in "REQUIRE NONE" "ACCOUNT UNLOCK"; do
+    expect "and names $cure" ctl_said "ALTER USER lockstep_admin@'$LS_NET.%' $cure"
+    must sql 1 "ALTER USER lockstep_admin@'$LS_NET.%' $cure"
+done
+expect "which works" root_exits 0 1 admin-login --connect-timeout=30
 
 say "  no login at all"
 must service_stop 1
