@@ -16,6 +16,7 @@ expect "one that would stop all commits" refuses 4 "repl.max_ws_size must be a n
 expect "more memory than a machine has" refuses 4 "on node1, innodb_buffer_pool_size is over 90%" innodb_buffer_pool_size=7T
 expect "a value with SQL in it" refuses 4 "must be a number, a word" "time_zone=SYSTEM', GLOBAL read_only='ON"
 expect "a time with the unit of a size" refuses 2 "wait_timeout is a time, so '5M' is ambiguous" wait_timeout=5M
+expect "one with two units" refuses 2 "'1h30m' is invalid.* a single unit" wait_timeout=1h30m
 if has 1 have_ssl YES >/dev/null; then
     expect "one that ends the command's own logins by TCP" eval 'ctl_exits 3 1 --skip-ssl set require_secure_transport=ON &&
         ctl_said "a new session at .*:[0-9]+ fails"'

@@ -68,13 +68,16 @@ static enum ls_rc read_time(const char *name, const char *text, double unit_us, 
         *out = decimal((double)us / unit_us);
         return LS_OK;
     }
+    LS_AUTO char *size = read_size(text);
     return unit == NULL
                ? LS_OK
                : ls_error_set(err, LS_E_INVAL,
-                              "%s is a time, so '%.40s' is ambiguous: an option file reads K, M "
-                              "and G as powers of 1024. Give a plain number, or one with ms, s, "
-                              "m, h or d",
-                              name, text);
+                              "%s is a time, so '%.40s' is %s. Give a plain number such as 0.5, or "
+                              "one with a single unit: ms, s, m, h or d",
+                              name, text,
+                              size != NULL
+                                  ? "ambiguous: an option file reads K, M and G as powers of 1024"
+                                  : "invalid");
 }
 
 static enum ls_rc read_option(const struct ls_option_def *def, const char *text, char **out,
