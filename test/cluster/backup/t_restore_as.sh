@@ -45,6 +45,7 @@ must archive_all 1
 live=$(original)
 
 say "  refusals"
+expect "a database is no copy of itself" restores 2 --as 'shop.*'
 for wrong in copy copy.t 'c*.*'; do expect "$wrong is no name for a database" restores 2 --as "$wrong"; done
 expect "nor does a table become one" exits_with 2 connected 1 restore "$LS_WORK/archive" --to latest --table shop.log --as 'copy.*'
 for wrong in 'mysql.*' '`blank `.*' "$(printf 'x%.0s' {1..65}).*" 'crm.*'; do expect "$wrong is refused" restores 4 --as "$wrong"; done

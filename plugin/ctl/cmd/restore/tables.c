@@ -175,6 +175,12 @@ static enum ls_rc parse_name(struct job *j, const char *name, struct ls_error *e
     if (db != NULL) {
         json_array_append_new(j->whole, ls_ctl_json_text(db));
         j->as_db = as != NULL ? parse_database(as) : NULL;
+        if (j->as_db != NULL && strcmp(j->as_db, db) == 0) {
+            return ls_error_set(err, LS_E_INVAL,
+                                "--as names the database itself. Give it another name for a copy, "
+                                "or leave it out to restore into %s",
+                                db);
+        }
         return as == NULL || j->as_db != NULL
                    ? LS_OK
                    : ls_error_set(err, LS_E_INVAL, "For a database, --as needs DB.*, not '%s'", as);
