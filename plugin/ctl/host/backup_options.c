@@ -54,8 +54,9 @@ char *ls_backup_options_complaint(const char *program, const char *socket)
     char errors[ERRORS_SIZE] = "";
     int pid, pipe_fd;
 
-    ls_argv_add_all(
-        &argv, (const char *[]){"sh", "-c", "exec \"$0\" \"$@\" --print-param 2>&1 >/dev/null", program, NULL});
+    ls_argv_add_all(&argv,
+                    (const char *[]){"sh", "-c", "exec \"$0\" \"$@\" --print-param 2>&1 >/dev/null",
+                                     program, NULL});
     add_files(&argv);
     /* The server does not read our own ~/.my.cnf. */
     const struct ls_child_plan plan = {argv.items, "/dev/null", "HOME=/nonexistent", socket};
