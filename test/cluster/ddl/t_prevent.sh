@@ -35,7 +35,9 @@ if has_patches; then
     must run 1 "CREATE OR REPLACE TABLE parts $parts id FROM times"
     expect_same "  also with OR REPLACE" 3 "$(run 2 "SET wsrep_sync_wait = 1; SELECT COUNT(*) FROM parts")"
 else
-    expect "CREATE TABLE with partitions and a SELECT is refused without patches" is_refused 1 "CREATE TABLE parts $parts seq id FROM seq_1_to_50" ""
+    must run 1 "CREATE TABLE parts $parts seq id FROM seq_1_to_50; INSERT INTO parts VALUES (0)"
+    expect_same "CREATE TABLE with partitions and a SELECT" 51 "$(run 2 "SET wsrep_sync_wait = 1; SELECT COUNT(*) FROM parts")"
+    expect "  is refused without patches if it reads no table" refused 1180 1 "CREATE TABLE t.no_rows $parts 1 id LIMIT 0"
 fi
 
 say "  refused"
@@ -53,7 +55,8 @@ expect "numbers for a history that the nodes hold in different orders" is_refuse
 [ "$(sql 1 "SELECT @@log_bin")" = 1 ] ||
     expect "a parameter" is_refused 1 "EXECUTE IMMEDIATE 'ALTER TABLE keyed ADD p INT DEFAULT ?' USING 3" "Write the values"
 expect "the accounts' table" is_refused 1 "DROP TABLE IF EXISTS mysql.global_priv" --ignore-database=mysql
-expect "a table that is locked" is_refused 1 "LOCK TABLES keyed WRITE; ALTER TABLE keyed ADD u UUID DEFAULT UUID()" "from UUID"
+if has_patches; then cause="from UUID"; else cause="UNLOCK TABLES first"; fi
+expect "a table that is locked" is_refused 1 "LOCK TABLES keyed WRITE; ALTER TABLE keyed ADD u UUID DEFAULT UUID()" "$cause"
 expect_same "none was replicated" "$sent" "$(status 1 wsrep_replicated)"
 expect "the advice for a default works" run 1 "ALTER TABLE keyed ADD u CHAR(36); UPDATE keyed SET u = UUID();
     ALTER TABLE keyed ALTER u SET DEFAULT (UUID())"
