@@ -104,7 +104,7 @@ static void judge_existing(const struct ls_databases *d, json_t *o, const json_t
     if (ls_object_is(o, "trigger")) {
         return;
     }
-    /* A copy is written anew, since an equal text may lead to the original, or be enabled. */
+    /* A copy is written again, since an equal text may lead to the original, or be enabled. */
     const bool is_copied = d->servers.renaming != NULL && may_replace;
     const bool replaces = d->replace || (is_copied && ls_object_is(o, "database"));
 
