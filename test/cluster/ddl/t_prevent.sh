@@ -37,7 +37,7 @@ if has_patches; then
 else
     must run 1 "CREATE TABLE parts $parts seq id FROM seq_1_to_50; INSERT INTO parts VALUES (0)"
     expect_same "CREATE TABLE with partitions and a SELECT" 51 "$(run 2 "SET wsrep_sync_wait = 1; SELECT COUNT(*) FROM parts")"
-    expect "  is refused without patches if it reads no table" refused 1180 1 "CREATE TABLE t.no_rows $parts 1 id LIMIT 0"
+    expect "  is refused without patches unless it reads a table such as seq_1_to_50" refused 1180 1 "CREATE TABLE t.no_rows $parts 1 id LIMIT 0"
 fi
 
 say "  refused"
