@@ -21,7 +21,7 @@
 #include "plugin/provider/mariadb/server/durability/recover.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/state.h"
-#include "plugin/provider/node/storage.h"
+#include "plugin/provider/recovery/storage.h"
 #include "plugin/provider/recv/context.h"
 #include "plugin/provider/set_option.h"
 #include "plugin/provider/start_position.h"

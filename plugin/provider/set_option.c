@@ -17,7 +17,7 @@
 #include "plugin/provider/mariadb/server/schema/foreign_keys.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/state.h"
-#include "plugin/provider/node/storage.h"
+#include "plugin/provider/recovery/storage.h"
 #include "plugin/provider/stats/jobs.h"
 #include "plugin/provider/transparent/facts.h"
 

@@ -17,7 +17,7 @@
 #include "plugin/provider/node/proxy_clients.h"
 #include "plugin/provider/node/shared_settings.h"
 #include "plugin/provider/node/state.h"
-#include "plugin/provider/node/storage.h"
+#include "plugin/provider/recovery/storage.h"
 #include "plugin/provider/recv/context.h"
 #include "plugin/provider/stats/export.h"
 #include "plugin/provider/stats/transfer.h"

@@ -34,7 +34,7 @@
  *
  * lockstep-binlog.dat holds, in place of a seqno, the number of the first binary log file that can
  * have transactions which InnoDB has not synced (rule 46, the binary log at a recovery).
- * plugin/provider/node/binlog.c says what the higher bits of that number mean.
+ * plugin/provider/recovery/binlog.c says what the higher bits of that number mean.
  * lockstep-binlog-unsynced.dat holds the machine's boot id in place of a UUID, and the seqno up to
  * which a binary log without sync_binlog=1 is on disk. lockstep-unlogged.dat holds a seqno that the
  * server has rolled back, because it could not log it.
@@ -42,7 +42,7 @@
  * lockstep-restored.dat holds the position in the old cluster that lockstepctl restore has made
  * this database from. The node takes no SST from that cluster.
  *
- * lockstep-source.dat belongs to plugin/provider/node/source_position.h.
+ * lockstep-source.dat belongs to plugin/provider/source/position.h.
  *
  * lockstep-own-links.dat belongs to outside.h.
  *

@@ -37,11 +37,11 @@
 #include "plugin/provider/mariadb/server/session/session.h"
 #include "plugin/provider/mariadb/server/transparent/row_claims.h"
 #include "plugin/provider/node/backup_hold.h"
-#include "plugin/provider/node/binlog.h"
 #include "plugin/provider/node/fatal.h"
 #include "plugin/provider/node/gate.h"
 #include "plugin/provider/node/node.h"
-#include "plugin/provider/node/source_position.h"
+#include "plugin/provider/recovery/binlog.h"
+#include "plugin/provider/source/position.h"
 
 #include "wsrep/base/logger.h"
 #include "wsrep/os/clock.h"

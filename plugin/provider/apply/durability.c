@@ -7,10 +7,10 @@
 #include "plugin/provider/mariadb/server/durability/unsynced_commit.h"
 #include "plugin/provider/mariadb/server/schema/foreign_keys.h"
 #include "plugin/provider/mariadb/server/schema/table_traits.h"
-#include "plugin/provider/node/binlog.h"
-#include "plugin/provider/node/fulltext.h"
 #include "plugin/provider/node/node.h"
-#include "plugin/provider/node/storage.h"
+#include "plugin/provider/recovery/binlog.h"
+#include "plugin/provider/recovery/fulltext.h"
+#include "plugin/provider/recovery/storage.h"
 
 #include "certification/order/repeat.h"
 #include "plugin/binlog/ctas.h"

@@ -18,8 +18,8 @@
 #include "plugin/provider/mariadb/server/transparent/row_claims.h"
 #include "plugin/provider/node/fatal.h"
 #include "plugin/provider/node/node.h"
-#include "plugin/provider/node/source_position.h"
 #include "plugin/provider/order/group_rule.h"
+#include "plugin/provider/source/position.h"
 
 #include "plugin/binlog/merge.h"
 #include "wsrep/base/assert.h"

@@ -7,10 +7,10 @@
 #include "plugin/provider/mariadb/server/durability/unsynced_commit.h"
 #include "plugin/provider/mariadb/server/locks/table_locks.h"
 #include "plugin/provider/mariadb/server/session/session.h"
-#include "plugin/provider/node/binlog.h"
 #include "plugin/provider/node/commit_settings.h"
 #include "plugin/provider/node/node.h"
-#include "plugin/provider/node/storage.h"
+#include "plugin/provider/recovery/binlog.h"
+#include "plugin/provider/recovery/storage.h"
 
 #include "wsrep/base/logger.h"
 #include "wsrep/os/clock.h"

@@ -26,7 +26,7 @@
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/replica.h"
 #include "plugin/provider/node/restrictions.h"
-#include "plugin/provider/node/source_position.h"
+#include "plugin/provider/source/position.h"
 #include "plugin/provider/transparent/client/locking_reads.h"
 #include "plugin/provider/transparent/client/unshared.h"
 

@@ -36,10 +36,10 @@
 #include "plugin/provider/mariadb/server/session/plain_answers.h"
 #include "plugin/provider/mariadb/server/transparent/annotations.h"
 #include "plugin/provider/mariadb/server/transparent/row_claims.h"
-#include "plugin/provider/node/binlog.h"
 #include "plugin/provider/node/fatal.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/proxy_clients.h"
+#include "plugin/provider/recovery/binlog.h"
 
 #include "wsrep/base/assert.h"
 #include "wsrep/os/clock.h"

@@ -7,10 +7,10 @@
 #include "plugin/provider/delivery/context.h"
 #include "plugin/provider/mariadb/server/abi/server.h"
 #include "plugin/provider/mariadb/server/durability/flush_timer.h"
-#include "plugin/provider/node/binlog.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/state.h"
-#include "plugin/provider/node/storage.h"
+#include "plugin/provider/recovery/binlog.h"
+#include "plugin/provider/recovery/storage.h"
 
 #include "wsrep/base/logger.h"
 #include "wsrep/os/clock.h"

@@ -15,10 +15,10 @@
 #include "plugin/provider/mariadb/server/durability/innodb.h"
 #include "plugin/provider/mariadb/server/locks/victim.h"
 #include "plugin/provider/mariadb/server/transparent/row_claims.h"
-#include "plugin/provider/node/binlog.h"
 #include "plugin/provider/node/fatal.h"
 #include "plugin/provider/node/node.h"
-#include "plugin/provider/node/source_position.h"
+#include "plugin/provider/recovery/binlog.h"
+#include "plugin/provider/source/position.h"
 
 #include "gcomm/log/segment.h"
 #include "wsrep/base/logger.h"

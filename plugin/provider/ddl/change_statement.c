@@ -3,8 +3,8 @@
 
 #include "plugin/provider/mariadb/server/abi/server.h"
 #include "plugin/provider/mariadb/server/applier/log_only.h"
-#include "plugin/provider/node/binlog.h"
 #include "plugin/provider/node/node.h"
+#include "plugin/provider/recovery/binlog.h"
 
 #include "wsrep/base/logger.h"
 #include "wsrep/writeset/writeset.h"

@@ -20,7 +20,7 @@
  *
  * From init to free:
  *   ls-stall       finds out what a stalled apply order waits for (node/stall.h)
- *   ls-stored      learns how far the database is on disk (node/stored.h)
+ *   ls-stored      learns how far the database is on disk (recovery/stored.h)
  *   ls-deadlocks   breaks deadlocks between clients and appliers (client/deadlocks.h)
  *   ls-outsiders   closes connections that cannot replicate, with patches
  *                  (mariadb/server/session/outsiders.h)
@@ -44,7 +44,7 @@
  *   ls-settings    reads the server's variables by SQL, without patches
  *                  (mariadb/server/abi/mirror.h)
  *   ls-causal      asks the server whether causal reads have ended (client/causal.h)
- *   ls-fulltext    watches the tables whose full-text index may be damaged (node/fulltext.h)
+ *   ls-fulltext    watches the tables whose full-text index may be damaged (recovery/fulltext.h)
  *
  * For one task:
  *   ls-sst         relays an SST over the replication port (sst/transport/tunnel.h)
@@ -59,7 +59,7 @@
  *                  (mariadb/server/sql/local_sql.h)
  *   ls-redo        has InnoDB write its redo log, likewise (mariadb/server/durability/redo_sql.h)
  *   ls-accounts    reads the digest of accounts, likewise (mariadb/server/checks/accounts.h)
- *   ls-source      starts the threads of an asynchronous replica (node/source_start.h)
+ *   ls-source      starts the threads of an asynchronous replica (source/start.h)
  *   ls-source-sql  runs one step for that replica (mariadb/server/durability/async_replica.h)
  *   ls-layouts     verifies layouts with a connection of its own (mariadb/server/abi/layouts.h)
  *   ls-self-check  runs only in the throwaway server of mariadb/self_check.h
@@ -259,7 +259,7 @@ struct ls_gate {
 #define LS_APPLY_WAIT_SIZE 320
 #define LS_APPLY_ERROR_SIZE 160
 
-/* See stored.h. */
+/* See recovery/stored.h. */
 struct ls_stored_watch {
     ls_thread thread;
     ls_cond stop;
@@ -267,7 +267,7 @@ struct ls_stored_watch {
     _Atomic int64_t committing; /* the last seqno that the server took through the commit order */
 };
 
-/* See binlog.h. Guarded by the commit order, except the atomics. */
+/* See recovery/binlog.h. Guarded by the commit order, except the atomics. */
 struct ls_node_binlog {
     atomic_bool hooked;     /* else InnoDB must sync each prepare */
     _Atomic int64_t logged; /* the binary log had the seqnos up to here at the start; else 0 */

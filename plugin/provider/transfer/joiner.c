@@ -2,7 +2,7 @@
  * is applied meanwhile. The delivery thread goes on and fills the certification index. */
 #include "plugin/provider/transfer/joiner.h"
 #include "plugin/provider/mariadb/server/startup/upgrade.h"
-#include "plugin/provider/node/source_start.h"
+#include "plugin/provider/source/start.h"
 
 #include "plugin/provider/apply/votes.h"
 #include "plugin/provider/ddl/mark.h"
@@ -12,7 +12,7 @@
 #include "plugin/provider/node/fatal.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/state.h"
-#include "plugin/provider/node/storage.h"
+#include "plugin/provider/recovery/storage.h"
 #include "plugin/provider/transfer/context.h"
 #include "plugin/provider/transfer/copied_events.h"
 #include "plugin/provider/transfer/failed_donors.h"

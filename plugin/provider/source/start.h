@@ -1,8 +1,8 @@
 /* Starts the threads of an asynchronous replica in the server's place, once the node is Synced.
  * The server would start them from a position that lacks what the write-set log has yet to bring
- * back (source_position.h). A connection whose position is in doubt stays stopped. */
-#ifndef LS_PROVIDER_NODE_SOURCE_START_H
-#define LS_PROVIDER_NODE_SOURCE_START_H
+ * back (position.h). A connection whose position is in doubt stays stopped. */
+#ifndef LS_PROVIDER_SOURCE_START_H
+#define LS_PROVIDER_SOURCE_START_H
 
 struct ls_provider;
 

@@ -1,6 +1,6 @@
 /* Installs the hooks of the server adapter once the storage engine is up, and follows InnoDB's
  * settings. */
-#include "plugin/provider/node/storage.h"
+#include "plugin/provider/recovery/storage.h"
 
 #include "plugin/provider/mariadb/admission.h"
 #include "plugin/provider/mariadb/hooks/failed_statement.h"
@@ -14,13 +14,13 @@
 #include "plugin/provider/mariadb/server/durability/innodb.h"
 #include "plugin/provider/mariadb/server/locks/table_locks.h"
 #include "plugin/provider/mariadb/server/session/client_reads.h"
-#include "plugin/provider/node/binlog.h"
-#include "plugin/provider/node/binlog_report.h"
 #include "plugin/provider/node/commit_settings.h"
-#include "plugin/provider/node/fulltext.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/restrictions.h"
-#include "plugin/provider/node/source_start.h"
+#include "plugin/provider/recovery/binlog.h"
+#include "plugin/provider/recovery/binlog_report.h"
+#include "plugin/provider/recovery/fulltext.h"
+#include "plugin/provider/source/start.h"
 
 #include "sst/state/outside.h"
 #include "sst/state/recovery_marks.h"
@@ -31,7 +31,7 @@
 #define KEEP_TIMES 10
 #define USUAL_SECONDS 6 /* longer, and the log grows by what is written in more than 60 s */
 
-/* The write-set log brings back a replica's position only with a write-set (source_position.h).
+/* The write-set log brings back a replica's position only with a write-set (source/position.h).
  * DDL that was filtered out, and rows of other storage engines, have none. */
 static void keep_order(struct ls_provider *p)
 {

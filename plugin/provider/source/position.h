@@ -11,8 +11,8 @@
  *
  * A *bar* is a GTID up to which the cluster is known to have the source's transactions. The *doubt*
  * says how far the stored position can be trusted. */
-#ifndef LS_PROVIDER_NODE_SOURCE_POSITION_H
-#define LS_PROVIDER_NODE_SOURCE_POSITION_H
+#ifndef LS_PROVIDER_SOURCE_POSITION_H
+#define LS_PROVIDER_SOURCE_POSITION_H
 
 #include "plugin/provider/mariadb/server/durability/async_replica.h"
 

@@ -1,5 +1,5 @@
 /* lockstep-check-replicas.dat has the latest reason, as a line of text. */
-#include "plugin/provider/node/binlog_report.h"
+#include "plugin/provider/recovery/binlog_report.h"
 
 #include "wsrep/base/logger.h"
 #include "wsrep/base/text.h"

@@ -1,5 +1,5 @@
-/* See source_start.h. */
-#include "plugin/provider/node/source_start.h"
+/* See start.h. */
+#include "plugin/provider/source/start.h"
 
 #include "plugin/provider/mariadb/server/abi/mirror.h"
 #include "plugin/provider/mariadb/server/abi/server.h"
@@ -7,7 +7,7 @@
 #include "plugin/provider/mariadb/server/durability/replica_sql.h"
 #include "plugin/provider/mariadb/server/sql/local_sql.h"
 #include "plugin/provider/node/node.h"
-#include "plugin/provider/node/source_position.h"
+#include "plugin/provider/source/position.h"
 
 #include "wsrep/base/logger.h"
 

@@ -4,8 +4,8 @@
  *
  * The *mark* is the file lockstep-binlog.dat. It names the first file of the binary log that can be
  * ahead of InnoDB. */
-#ifndef LS_PROVIDER_NODE_BINLOG_H
-#define LS_PROVIDER_NODE_BINLOG_H
+#ifndef LS_PROVIDER_RECOVERY_BINLOG_H
+#define LS_PROVIDER_RECOVERY_BINLOG_H
 
 #include "plugin/provider/order/commit_plan.h"
 #include "wsrep/api/wsrep_api.h"

@@ -1,7 +1,7 @@
 /* Reports that this node's binary log may differ from its tables, so that its asynchronous replicas
  * must be checked. The report lasts, also over a restart, until an operator removes its file. */
-#ifndef LS_PROVIDER_NODE_BINLOG_REPORT_H
-#define LS_PROVIDER_NODE_BINLOG_REPORT_H
+#ifndef LS_PROVIDER_RECOVERY_BINLOG_REPORT_H
+#define LS_PROVIDER_RECOVERY_BINLOG_REPORT_H
 
 #define LS_BINLOG_REPORT_SIZE 1024
 

@@ -1,6 +1,6 @@
 /* lockstep-fulltext.dat has InnoDB's id of each table, one a line. While there is one, a thread
  * looks the ids up after each DDL statement: a rebuilt table has a new id. */
-#include "plugin/provider/node/fulltext.h"
+#include "plugin/provider/recovery/fulltext.h"
 
 #include "plugin/provider/mariadb/server/schema/changed_tables.h"
 #include "plugin/provider/mariadb/server/schema/fulltext_ids.h"

@@ -1,7 +1,7 @@
 /* Keeps the list of tables whose full-text index a crash may have damaged on this node; see rule 61
  * (single sync). A table stays on it, also over a restart, until it is rebuilt or dropped. */
-#ifndef LS_PROVIDER_NODE_FULLTEXT_H
-#define LS_PROVIDER_NODE_FULLTEXT_H
+#ifndef LS_PROVIDER_RECOVERY_FULLTEXT_H
+#define LS_PROVIDER_RECOVERY_FULLTEXT_H
 
 #include <stdint.h>
 

@@ -1,9 +1,9 @@
 /* Notes the database's position, and then the end of InnoDB's redo log. The position is on disk
  * once InnoDB has flushed that far. */
-#include "plugin/provider/node/stored.h"
+#include "plugin/provider/recovery/stored.h"
 
-#include "plugin/provider/node/binlog.h"
 #include "plugin/provider/node/node.h"
+#include "plugin/provider/recovery/binlog.h"
 
 #include "wsrep/base/logger.h"
 #include "wsrep/os/clock.h"

@@ -1,8 +1,8 @@
 /* A thread that learns how far the database is on disk, and reports that to the replication engine,
  * which purges its log by it (rule 20). Asking InnoDB can wait for the database's disk, which no
  * other thread of the provider may. */
-#ifndef LS_PROVIDER_NODE_STORED_H
-#define LS_PROVIDER_NODE_STORED_H
+#ifndef LS_PROVIDER_RECOVERY_STORED_H
+#define LS_PROVIDER_RECOVERY_STORED_H
 
 struct ls_provider;
 

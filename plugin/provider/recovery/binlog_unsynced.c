@@ -1,11 +1,11 @@
 /* lockstep-binlog-unsynced.dat has the boot id, and a seqno up to which the binary log is on disk.
  * Only a commit with an Xid shows its seqno in the files. So the mark follows an idle node, whose
  * last seqno may be that of a view or of DDL. */
-#include "plugin/provider/node/binlog_unsynced.h"
+#include "plugin/provider/recovery/binlog_unsynced.h"
 
 #include "plugin/provider/mariadb/server/durability/binlog_files.h"
 #include "plugin/provider/mariadb/server/session/session.h"
-#include "plugin/provider/node/binlog_report.h"
+#include "plugin/provider/recovery/binlog_report.h"
 
 #include "sst/state/recovery_marks.h"
 #include "wsrep/base/logger.h"

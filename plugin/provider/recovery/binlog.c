@@ -7,7 +7,7 @@
  * The low 31 bits of the mark's number are that file's. The higher ones are 0 if only tagged Xids
  * count, as in every mark up to release 0.5.0. Otherwise they are the offset in that file from
  * which untagged Xids are seqnos. */
-#include "plugin/provider/node/binlog.h"
+#include "plugin/provider/recovery/binlog.h"
 
 #include "plugin/provider/mariadb/hooks/binlog.h"
 #include "plugin/provider/mariadb/server/abi/server.h"
@@ -18,10 +18,10 @@
 #include "plugin/provider/mariadb/server/durability/unsynced_commit.h"
 #include "plugin/provider/mariadb/server/session/session.h"
 #include "plugin/provider/mariadb/server/sql/local_sql.h"
-#include "plugin/provider/node/binlog_report.h"
-#include "plugin/provider/node/binlog_unsynced.h"
 #include "plugin/provider/node/commit_settings.h"
 #include "plugin/provider/node/node.h"
+#include "plugin/provider/recovery/binlog_report.h"
+#include "plugin/provider/recovery/binlog_unsynced.h"
 #include "plugin/provider/transparent/event_records.h"
 #include "plugin/server/constants.h"
 

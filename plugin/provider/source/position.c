@@ -1,5 +1,5 @@
-/* See source_position.h. */
-#include "plugin/provider/node/source_position.h"
+/* See position.h. */
+#include "plugin/provider/source/position.h"
 
 #include "plugin/binlog/ctas.h"
 #include "plugin/provider/mariadb/server/abi/mirror.h"

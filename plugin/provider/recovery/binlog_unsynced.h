@@ -4,8 +4,8 @@
  *
  * The *recovery mark* is a file that exists while sync_binlog is not 1. It has a seqno up to which
  * the binary log is on disk. */
-#ifndef LS_PROVIDER_NODE_BINLOG_UNSYNCED_H
-#define LS_PROVIDER_NODE_BINLOG_UNSYNCED_H
+#ifndef LS_PROVIDER_RECOVERY_BINLOG_UNSYNCED_H
+#define LS_PROVIDER_RECOVERY_BINLOG_UNSYNCED_H
 
 #include <stdint.h>
 

@@ -1,6 +1,6 @@
 /* What the provider does for the server's storage engine. */
-#ifndef LS_PROVIDER_NODE_STORAGE_H
-#define LS_PROVIDER_NODE_STORAGE_H
+#ifndef LS_PROVIDER_RECOVERY_STORAGE_H
+#define LS_PROVIDER_RECOVERY_STORAGE_H
 
 struct ls_provider;
 struct ls_provider_settings;
