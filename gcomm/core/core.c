@@ -71,7 +71,7 @@ struct ls_core *ls_core_create(const struct ls_core_start *start, struct ls_erro
     enum ls_rc rc;
 
     if (c == NULL) {
-        ls_error_set(err, LS_E_NOMEM, "no memory for the ordering core");
+        (void)ls_error_set(err, LS_E_NOMEM, "no memory for the ordering core");
         return NULL;
     }
     c->me = start->me;
@@ -96,7 +96,7 @@ struct ls_core *ls_core_create(const struct ls_core_start *start, struct ls_erro
     c->bulk.done = calloc(BIG_DONE, sizeof(*c->bulk.done));
     if (!core_submit_create(c) || c->peers == NULL || c->submit.own == NULL ||
         c->bulk.done == NULL) {
-        ls_error_set(err, LS_E_NOMEM, "no memory for the ordering core");
+        (void)ls_error_set(err, LS_E_NOMEM, "no memory for the ordering core");
         ls_core_destroy(c);
         return NULL;
     }

@@ -61,7 +61,7 @@ struct ls_gate_welcome {
     void *ctx;
 };
 
-enum ls_gate_verdict {
+enum [[nodiscard]] ls_gate_verdict {
     LS_GATE_ACCEPT,        /* the plan may have a text to log */
     LS_GATE_IGNORE,        /* the node asks again */
     LS_GATE_DIAL_SELF,     /* the same, once the host has dialled this node's address */

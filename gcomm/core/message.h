@@ -102,7 +102,7 @@ static inline bool ls_lineage_has_evidence(const struct ls_lineage *l)
 /* Adds a member of the database's last view. Returns false if there are too many. */
 bool ls_lineage_add_member(struct ls_lineage *l, const struct ls_uuid *id);
 
-enum ls_lineage_result {
+enum [[nodiscard]] ls_lineage_result {
     LS_LINEAGE_PROVEN = 1,   /* the database continues after the WELCOME's base */
     LS_LINEAGE_AHEAD = 2,    /* the cluster has not reached its seqno */
     LS_LINEAGE_DIVERGED = 3, /* the cluster had another view or term there */

@@ -34,7 +34,7 @@ uint32_t ls_restart_tag(const struct ls_uuid *id);
 /* Adds the members of a configuration, and takes its epoch if that is later. */
 void ls_restart_add_members(struct ls_restart_statement *s, const struct ls_config *config);
 
-enum ls_restart_outcome {
+enum [[nodiscard]] ls_restart_outcome {
     LS_RESTART_ELECTION = 1, /* the voters that have their logs are a quorum */
     LS_RESTART_MISSING,      /* the member `tag` has made no statement */
     LS_RESTART_DOUBLE, /* two nodes claim to be the member `tag`, or their epochs have forked */

@@ -32,7 +32,7 @@ bool ls_trust_can_remove(const struct ls_config *c, const struct ls_node_key *no
  * on record counts, or else the given one. With a zero UUID it only revokes the key. */
 void ls_trust_remove(struct ls_config *c, const struct ls_node_key *node);
 
-enum ls_trust_verdict { LS_TRUST_ADMITTED, LS_TRUST_REMOVED, LS_TRUST_REVOKED };
+enum [[nodiscard]] ls_trust_verdict { LS_TRUST_ADMITTED, LS_TRUST_REMOVED, LS_TRUST_REVOKED };
 
 /* `chain` has the keys of the peer's verified certificates, its own first; none without TLS. The
  * first of them that is in use or revoked decides. `file` is what the node's CA file says, and

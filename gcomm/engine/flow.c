@@ -94,7 +94,7 @@ static void signal_peers(struct ls_engine *e, enum ls_flow why)
     e->flow.sent = why;
     for (size_t i = 0; i < e->peer_count; i++) {
         if (e->peers[i].up) {
-            ls_net_send_signal(e->net, &e->peers[i].id, LS_SIGNAL_FLOW, why);
+            (void)ls_net_send_signal(e->net, &e->peers[i].id, LS_SIGNAL_FLOW, why);
         }
     }
 }
@@ -272,6 +272,6 @@ void engine_flow_update(struct ls_engine *e)
 void engine_flow_peer_up(struct ls_engine *e, const struct ls_uuid *peer)
 {
     if (e->flow.sent != LS_FLOW_GO) {
-        ls_net_send_signal(e->net, peer, LS_SIGNAL_FLOW, e->flow.sent);
+        (void)ls_net_send_signal(e->net, peer, LS_SIGNAL_FLOW, e->flow.sent);
     }
 }

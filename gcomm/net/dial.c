@@ -378,7 +378,7 @@ bool ls_dial_connect(struct ls_net *net, const char *addr, uint8_t purpose, stru
     }
     c = ls_conn_create(net, tcp);
     if (c == NULL) {
-        ls_error_set(err, LS_E_NOMEM, "out of memory");
+        (void)ls_error_set(err, LS_E_NOMEM, "out of memory");
         return false;
     }
     ls_tcp_set_callbacks(tcp, &ls_conn_callbacks, c);
@@ -683,7 +683,7 @@ static void look_up(struct ls_net *net, int64_t now_us)
 
     while ((n = next_lookup(net, now_us)) != NULL) {
         n->next_us = now_us + LOOKUP_FAILED_US;
-        ls_dns_resolve(net->loop, n->host, n->port, name_resolved, n, &n->query);
+        (void)ls_dns_resolve(net->loop, n->host, n->port, name_resolved, n, &n->query);
     }
 }
 

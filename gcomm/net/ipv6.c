@@ -86,7 +86,7 @@ void ls_ipv6_tick(struct ls_net *net, int64_t now_us)
         own_name_is_ipv6(net);
     } else if (host[0] != '\0' && !ls_address_is_numeric(host)) {
         net->own_lookup_us = now_us + LOOKUP_AGAIN_US;
-        ls_dns_resolve(net->loop, host, net->port, own_name_resolved, net, &net->own_query);
+        (void)ls_dns_resolve(net->loop, host, net->port, own_name_resolved, net, &net->own_query);
     }
 }
 

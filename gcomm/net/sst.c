@@ -31,8 +31,8 @@ bool ls_net_sst_dial(struct ls_net *net, const struct ls_net_sst_id *id, struct 
     struct conn *c;
 
     if (net->isolated || p == NULL || p->dial[0] == '\0') {
-        ls_error_set(err, LS_E_CLOSED, "%s",
-                     net->isolated ? "this node is isolated" : "its address is not known");
+        (void)ls_error_set(err, LS_E_CLOSED, "%s",
+                           net->isolated ? "this node is isolated" : "its address is not known");
         return false;
     }
     if (!ls_dial_connect(net, p->dial, LS_HELLO_SST, &c, err)) {

@@ -31,7 +31,7 @@ static bool has_invalid_name(const char *text)
 static enum ls_rc skip(struct hosts *h, const char *text)
 {
     if (h->skipped.code == LS_OK) {
-        ls_error_set(
+        (void)ls_error_set(
             &h->skipped, LS_E_INVAL,
             "cluster address: '%.100s' is not the address of a node; write host or host:port",
             text);
@@ -49,7 +49,7 @@ static enum ls_rc add_peer(struct hosts *h, const char *text, struct ls_error *e
         if (has_invalid_name(text)) {
             return skip(h, text);
         }
-        ls_address_parse_setting(text, h->default_port, &addr, err);
+        (void)ls_address_parse_setting(text, h->default_port, &addr, err);
         return ls_error_wrap(err, LS_E_INVAL, "cluster address");
     }
     if (addr.host[0] == '\0' || strcmp(addr.host, "0.0.0.0") == 0) {

@@ -502,7 +502,7 @@ static void restore_value(struct ls_provider_options *po, const char *name, cons
     ls_mutex_lock(&po->lock);
     if ((ls_options_find(po->options, name)->flags & LS_OPT_TRIGGER) == 0) {
         /* The old value was valid, so this fails only if memory is out. */
-        ls_options_set(po->options, name, before, LS_OPT_START, NULL, NULL);
+        (void)ls_options_set(po->options, name, before, LS_OPT_START, NULL, NULL);
     }
     ls_mutex_unlock(&po->lock);
 }

@@ -343,7 +343,7 @@ int main(int argc, char **argv)
     enum ls_rc rc;
     int status = 1;
 
-    ls_service_log_file(NULL, NULL);
+    (void)ls_service_log_file(NULL, NULL);
     ls_arbitrator_command_line(&a.command, argc, argv);
     rc = read_command(&a, &err);
     if (rc == LS_OK) {

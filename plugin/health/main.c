@@ -105,7 +105,7 @@ int main(int argc, char **argv)
     enum ls_rc rc;
 
     ls_cond_init(&changed);
-    ls_service_log_file(NULL, NULL);
+    (void)ls_service_log_file(NULL, NULL);
     rc = ls_health_command_read(&c, argc, argv, &err);
     if (rc == LS_OK && c.log != NULL) {
         rc = ls_service_log_file(c.log, &err);

@@ -54,8 +54,9 @@ json_t *ls_health_probe(const char *address, struct ls_error *err)
     free(b);
     if (!json_is_boolean(json_object_get(report, "up"))) {
         json_decref(report);
-        ls_error_set(err, LS_E_IO, "%s",
-                     code != CURLE_OK ? curl_easy_strerror(code) : "Another program has that port");
+        (void)ls_error_set(err, LS_E_IO, "%s",
+                           code != CURLE_OK ? curl_easy_strerror(code)
+                                            : "Another program has that port");
         return NULL;
     }
     return report;
@@ -85,8 +86,9 @@ json_t *ls_health_probe_list(const char *text, struct ls_error *err)
         const char *address = ls_text_trim(item);
         if (size >= sizeof(item) || !is_address(address)) {
             json_decref(list);
-            ls_error_set(err, LS_E_INVAL,
-                         "writer-after: '%.80s' is invalid, expected HOST:PORT or none", address);
+            (void)ls_error_set(err, LS_E_INVAL,
+                               "writer-after: '%.80s' is invalid, expected HOST:PORT or none",
+                               address);
             return NULL;
         }
         json_array_append_new(list, json_string(address));

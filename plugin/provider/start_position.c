@@ -59,8 +59,8 @@ static void note_interrupted_ddl(struct ls_provider *p, const struct ls_grastate
     p->data.ddl_seqno = ddl->seqno;
     atomic_store(&p->data.ddl_interrupted, true);
     /* The file has this mark already, so a failure loses nothing. */
-    ls_saved_state_mark_ddl(p->data.saved, ddl, NULL);
-    ls_saved_state_set(p->data.saved, &s, NULL);
+    (void)ls_saved_state_mark_ddl(p->data.saved, ddl, NULL);
+    (void)ls_saved_state_set(p->data.saved, &s, NULL);
 }
 
 /* Fails if the server cannot start as it is configured. */

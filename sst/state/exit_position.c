@@ -25,7 +25,7 @@ static void at_exit(void)
     if (saved.due) {
         ls_logger_set_sink(NULL); /* the server's log is closed */
         if (ls_saved_state_open(saved.dir, &file, &found, NULL) == LS_OK) {
-            ls_saved_state_set(file, &saved.state, NULL);
+            (void)ls_saved_state_set(file, &saved.state, NULL);
             ls_saved_state_close(file);
         }
     }

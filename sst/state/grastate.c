@@ -104,8 +104,9 @@ static enum ls_rc take_value(struct reader *r, enum key key, char *value, struct
                             r->line, value, keys[key].name, keys[key].wants);
     }
     if (r->seen[key] != 0) {
-        ls_error_set(&r->note, LS_E_INVAL, "line %u is ignored, because line %u sets %s again",
-                     r->seen[key], r->line, keys[key].name);
+        (void)ls_error_set(&r->note, LS_E_INVAL,
+                           "line %u is ignored, because line %u sets %s again", r->seen[key],
+                           r->line, keys[key].name);
     }
     r->seen[key] = r->line;
     return LS_OK;
@@ -129,9 +130,9 @@ static enum ls_rc parse_line(struct reader *r, char *line, struct ls_error *err)
     }
     for (enum key k = 0; k < KEY_DDL; k++) { /* the rest is not written by hand */
         if (ls_text_nearer(name, NULL, keys[k].name) != NULL) {
-            ls_error_set(&r->misspelt[k], LS_E_CORRUPT,
-                         "line %u: there is no key '%.60s', did you mean '%s'?", r->line, name,
-                         keys[k].name);
+            (void)ls_error_set(&r->misspelt[k], LS_E_CORRUPT,
+                               "line %u: there is no key '%.60s', did you mean '%s'?", r->line,
+                               name, keys[k].name);
         }
     }
     return LS_OK;
@@ -147,7 +148,7 @@ static enum ls_rc check_spelling(struct reader *r, struct ls_error *err)
         if (r->seen[k] == 0) {
             return ls_error_set(err, LS_E_CORRUPT, "%s", r->misspelt[k].text);
         }
-        ls_error_set(&r->note, LS_E_INVAL, "%s The line is ignored", r->misspelt[k].text);
+        (void)ls_error_set(&r->note, LS_E_INVAL, "%s The line is ignored", r->misspelt[k].text);
     }
     return LS_OK;
 }
@@ -348,7 +349,7 @@ static enum ls_rc write_file(struct ls_saved_state *s, const struct ls_grastate 
     const bool has_failed_before = s->write_failed;
     s->write_failed = rc != LS_OK;
     if (rc != LS_OK) {
-        ls_error_wrap(err, rc, "Cannot save this node's position");
+        (void)ls_error_wrap(err, rc, "Cannot save this node's position");
         if (!has_failed_before) {
             ls_error_log("%s. The next start may need an SST. Free disk space and check the "
                          "permissions of the data directory",

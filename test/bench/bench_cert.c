@@ -18,7 +18,7 @@ static void add_row(void)
     uint64_t row = row_next++ * 0x9e3779b97f4a7c15u;
     struct ls_piece parts[3] = {{"sbtest", 6}, {"sbtest1", 7}, {&row, sizeof(row)}};
 
-    ls_ws_add_key(builder, parts, 3, LS_KEY_EXCLUSIVE);
+    (void)ls_ws_add_key(builder, parts, 3, LS_KEY_EXCLUSIVE);
 }
 
 static void build(uint32_t keys)
@@ -29,7 +29,7 @@ static void build(uint32_t keys)
     for (uint32_t i = 0; i < keys; i++) {
         add_row();
     }
-    ls_ws_add_data(builder, data, sizeof(data), true);
+    (void)ls_ws_add_data(builder, data, sizeof(data), true);
 }
 
 static size_t encode(int64_t last_seen, struct ls_piece pieces[LS_WS_PIECES])

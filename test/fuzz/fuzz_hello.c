@@ -71,11 +71,11 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
         try_hello(data + 1, size - 1);
         break;
     case 1:
-        ls_refused_decode(data + 1, size - 1, &code, text, NULL);
+        (void)ls_refused_decode(data + 1, size - 1, &code, text, NULL);
         check_text(text, sizeof(text));
         break;
     case 2:
-        ls_signal_decode(data + 1, size - 1, &value, NULL);
+        (void)ls_signal_decode(data + 1, size - 1, &value, NULL);
         break;
     default:
         try_chunk(data + 1, size - 1);

@@ -143,7 +143,7 @@ static void report_state(struct node *n, enum ls_node_state state)
     s.id = stats.id;
     s.incarnation = stats.incarnation;
     if (ls_member_state_encode(&s, &w)) {
-        ls_engine_submit_control(n->engine, LS_ENTRY_STATE, buf, (size_t)(w.pos - buf));
+        (void)ls_engine_submit_control(n->engine, LS_ENTRY_STATE, buf, (size_t)(w.pos - buf));
     }
 }
 
@@ -292,7 +292,7 @@ void node_fini(struct node *n)
     struct ls_error err;
     char cmd[96];
 
-    ls_log_remove_all(n->dir, &err);
+    (void)ls_log_remove_all(n->dir, &err);
     snprintf(cmd, sizeof(cmd), "rm -r %s", n->dir);
     assert_int_equal(system(cmd), 0);
     free(n->records);

@@ -419,8 +419,8 @@ static void test_refusals(void **state)
     assert_int_equal(ls_engine_connect(second, nobody, 1, false, false, &err), LS_OK);
     assert_int_equal(ls_engine_wait_primary(second, 300000, &err), LS_E_TIMEOUT);
     ls_engine_destroy(second);
-    ls_log_remove_all(other, &err);
-    ls_identity_remove(other, &err);
+    (void)ls_log_remove_all(other, &err);
+    (void)ls_identity_remove(other, &err);
     rmdir(other);
     node_stop(&n, true);
     node_fini(&n);

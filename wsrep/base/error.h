@@ -2,11 +2,14 @@
  *
  * A function that can fail returns enum ls_rc. If the reason is shown to a user, it also takes a
  * struct ls_error (may be NULL), in which it describes the failure. Callers add context with
- * ls_error_wrap(). Nothing is allocated. */
+ * ls_error_wrap(). Nothing is allocated.
+ *
+ * The compiler refuses to drop a result. Handle it, pass it on with LS_TRY(), or cast it to void
+ * where the caller would do the same after a failure. */
 #ifndef LS_BASE_ERROR_H
 #define LS_BASE_ERROR_H
 
-enum ls_rc {
+enum [[nodiscard]] ls_rc {
     LS_OK = 0,
     LS_E_NOMEM,       /* allocation failed */
     LS_E_INVAL,       /* an invalid argument or setting */
@@ -27,6 +30,17 @@ enum ls_rc {
     LS_E_UNKNOWN,     /* the outcome is not known and cannot be known now */
     LS_E__COUNT
 };
+
+/* Returns the failure of a call. The call gives the caller's own type of result, in which 0 is
+ * success: never use this in a function that returns bool. Locals are freed by wsrep/base/scope.h.
+ */
+#define LS_TRY(call)                                                                               \
+    do {                                                                                           \
+        typeof(call) ls_try_result = (call);                                                       \
+        if (ls_try_result != 0) {                                                                  \
+            return ls_try_result;                                                                  \
+        }                                                                                          \
+    } while (0)
 
 struct ls_error {
     enum ls_rc code;

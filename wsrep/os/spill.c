@@ -177,7 +177,7 @@ static void *create(const struct place *place, size_t size, bool grows, enum ls_
     struct spill *s = calloc(1, sizeof(*s));
 
     if (s == NULL) {
-        ls_error_set(err, LS_E_NOMEM, "there is no memory");
+        (void)ls_error_set(err, LS_E_NOMEM, "there is no memory");
         return NULL;
     }
     s->use = use;
@@ -188,7 +188,7 @@ static void *create(const struct place *place, size_t size, bool grows, enum ls_
     }
     if (!(grows && size < GROWING_SPAN && map(s, GROWING_SPAN, place->encrypted)) &&
         !map(s, grows ? size + size / 2 : size, place->encrypted)) {
-        ls_error_set(err, LS_E_NOMEM, "its file cannot be mapped");
+        (void)ls_error_set(err, LS_E_NOMEM, "its file cannot be mapped");
         destroy(s);
         return NULL;
     }

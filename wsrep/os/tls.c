@@ -270,7 +270,7 @@ static enum ls_rc load(const struct ls_tls_files *files, SSL_CTX **out,
 
     for (size_t i = 0; i < sizeof(paths) / sizeof(paths[0]); i++) {
         if (ls_file_refuse_pipe(paths[i], err) != LS_OK) {
-            ls_error_wrap(err, LS_E_INVAL, "cannot read a file of socket.ssl_*");
+            (void)ls_error_wrap(err, LS_E_INVAL, "cannot read a file of socket.ssl_*");
             return LS_E_INVAL;
         }
     }
@@ -349,7 +349,7 @@ enum ls_rc ls_tls_create(const struct ls_tls_files *files, struct ls_tls **out,
     if (!copy_path(&tls->files.key, files->key) || !copy_path(&tls->files.cert, files->cert) ||
         !copy_path(&tls->files.ca, files->ca) || !copy_path(&tls->files.cipher, files->cipher) ||
         !copy_path(&tls->files.password_file, files->password_file)) {
-        ls_error_set(err, LS_E_NOMEM, "TLS: out of memory");
+        (void)ls_error_set(err, LS_E_NOMEM, "TLS: out of memory");
     } else if (tls->files.key == NULL || tls->files.cert == NULL) {
         rc = ls_error_set(err, LS_E_INVAL,
                           "TLS needs %s: give a PEM file, or set socket.ssl=no for plain "

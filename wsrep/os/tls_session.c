@@ -280,18 +280,18 @@ static enum ls_rc failed(struct ls_tls_session *s, int n, bool *needs_write, str
     case SSL_ERROR_SYSCALL:
         ERR_clear_error();
         if (saved != 0) {
-            ls_error_set(&s->error, LS_E_IO, "%s", strerror(saved));
+            (void)ls_error_set(&s->error, LS_E_IO, "%s", strerror(saved));
             return return_error(s, err);
         }
         break;
     default:
-        explain(s, &s->error);
+        (void)explain(s, &s->error);
         return return_error(s, err);
     }
-    ls_error_set(&s->error, LS_E_CLOSED, "the other side closed the connection%s",
-                 SSL_is_init_finished(s->ssl)
-                     ? ""
-                     : " during the TLS handshake; check that it uses TLS (socket.ssl_key)");
+    (void)ls_error_set(&s->error, LS_E_CLOSED, "the other side closed the connection%s",
+                       SSL_is_init_finished(s->ssl)
+                           ? ""
+                           : " during the TLS handshake; check that it uses TLS (socket.ssl_key)");
     return return_error(s, err);
 }
 
@@ -361,7 +361,7 @@ static enum ls_rc read_alert(struct ls_tls_session *s, struct ls_error *err)
     size_t n;
 
     if (SSL_read_ex(s->ssl, &byte, 1, &n) != 1 && SSL_get_error(s->ssl, 0) == SSL_ERROR_SSL) {
-        explain(s, &s->error);
+        (void)explain(s, &s->error);
     }
     return return_error(s, err);
 }

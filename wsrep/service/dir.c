@@ -53,9 +53,9 @@ enum ls_rc ls_service_temp_dir(char **path, struct ls_error *err)
         return ls_error_set(err, LS_E_NOMEM, "out of memory");
     }
     if (mkdtemp(*path) == NULL) {
-        ls_error_set(err, LS_E_IO,
-                     "cannot create the temporary directory '%.200s' (set TMPDIR): %s", *path,
-                     strerror(errno));
+        (void)ls_error_set(err, LS_E_IO,
+                           "cannot create the temporary directory '%.200s' (set TMPDIR): %s", *path,
+                           strerror(errno));
         free(*path);
         *path = NULL;
         return LS_E_IO;

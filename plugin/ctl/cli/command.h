@@ -6,7 +6,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-enum ls_ctl_exit {
+enum [[nodiscard]] ls_ctl_exit {
     LS_CTL_OK = 0,
     LS_CTL_PROBLEM = 1,  /* the command ran and found a problem, or its wait timed out */
     LS_CTL_USAGE = 2,    /* invalid arguments or option files */

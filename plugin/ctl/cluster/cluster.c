@@ -276,7 +276,7 @@ struct ls_ctl_node *ls_ctl_open_first(void)
         return n;
     }
     LS_AUTO char *line = ls_ctl_failure_line(n);
-    ls_ctl_fail(LS_CTL_FAILED, "%s", line);
+    (void)ls_ctl_fail(LS_CTL_FAILED, "%s", line);
     ls_ctl_node_free(n);
     return NULL;
 }
@@ -358,7 +358,7 @@ size_t ls_ctl_cluster_warn(const struct ls_ctl_cluster *c)
         LS_AUTO char *line = ls_ctl_failure_line(n);
 
         if (connected == 0) {
-            ls_ctl_fail(LS_CTL_FAILED, "%s", line);
+            (void)ls_ctl_fail(LS_CTL_FAILED, "%s", line);
         } else if (n->mysql == NULL) {
             ls_ctl_warn("%s", line);
         }

@@ -381,7 +381,7 @@ static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
     json_array_foreach(s.skipped, i, line)
     {
         if (s.nodes == 0) {
-            ls_ctl_fail(LS_CTL_FAILED, "%s", json_string_value(line));
+            (void)ls_ctl_fail(LS_CTL_FAILED, "%s", json_string_value(line));
         } else {
             ls_ctl_warn("%s", json_string_value(line));
         }

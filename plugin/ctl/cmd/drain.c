@@ -43,16 +43,16 @@ static json_t *find_files(struct ls_ctl_node *n)
 
     if (!ls_ctl_connect(n)) {
         if (ls_ctl_login_refused(n) || !ls_ctl_is_configured(n)) {
-            ls_ctl_fail(LS_CTL_FAILED, "%s", n->error);
+            (void)ls_ctl_fail(LS_CTL_FAILED, "%s", n->error);
             return NULL;
         }
         ls_ctl_warn("Going by the option files: %s", n->error);
     }
     host = ls_ctl_variable(n, "hostname");
     if (!ls_ctl_is_local(n) && !ls_process_host_is(host)) {
-        ls_ctl_fail(LS_CTL_FAILED,
-                    "%s runs on %s, and its disabled file is there. Run the command there", n->name,
-                    host);
+        (void)ls_ctl_fail(LS_CTL_FAILED,
+                          "%s runs on %s, and its disabled file is there. Run the command there",
+                          n->name, host);
         return NULL;
     }
     files = ls_drain_files(n);
@@ -60,8 +60,8 @@ static json_t *find_files(struct ls_ctl_node *n)
         ls_drain_add_file(files, extra_files.items[i]);
     }
     if (json_array_size(files) == 0) {
-        ls_ctl_fail(LS_CTL_FAILED, "writer.disabled_file of %s is empty. Set it, or give --file",
-                    n->name);
+        (void)ls_ctl_fail(LS_CTL_FAILED,
+                          "writer.disabled_file of %s is empty. Set it, or give --file", n->name);
         json_decref(files);
         return NULL;
     }

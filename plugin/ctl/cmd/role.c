@@ -134,12 +134,13 @@ static bool change_all(const struct ls_ctl_cluster *c, const struct ls_ctl_membe
         LS_AUTO char *value = ls_ctl_format("%s:%s", m->uuid, role);
         bool ok = ls_ctl_set_provider_option(n, "cluster.role", value);
         if (!ok && ls_ctl_provider_refused(n)) {
-            ls_ctl_fail(LS_CTL_FAILED,
-                        "%s has not become a %s; the error log of %s says why. Repeat this command "
-                        "when all nodes have caught up",
-                        name, role, n->name);
+            (void)ls_ctl_fail(
+                LS_CTL_FAILED,
+                "%s has not become a %s; the error log of %s says why. Repeat this command "
+                "when all nodes have caught up",
+                name, role, n->name);
         } else if (!ok) {
-            ls_ctl_fail(LS_CTL_FAILED, "%s: %s", n->name, n->error);
+            (void)ls_ctl_fail(LS_CTL_FAILED, "%s: %s", n->name, n->error);
         }
         if (!ok) {
             return false;

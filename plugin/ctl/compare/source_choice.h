@@ -28,7 +28,7 @@ struct ls_repair_facts {
     bool is_mixed; /* a repair has not finished, and its source would now be overruled */
 };
 
-enum ls_repair_verdict {
+enum [[nodiscard]] ls_repair_verdict {
     LS_REPAIR_GOES_AHEAD,
     LS_REPAIR_NOT_ASKED,
     LS_REPAIR_NOT_NAMED,

@@ -50,7 +50,7 @@ struct ls_enrol_request {
 /* The same for the token of the health endpoint. */
 #define LS_ENROL_WANTS_TOKEN "token"
 
-enum ls_enrol_result {
+enum [[nodiscard]] ls_enrol_result {
     LS_ENROL_OK,
     LS_ENROL_UNKNOWN,
     LS_ENROL_EXPIRED,

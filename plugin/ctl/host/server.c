@@ -199,11 +199,11 @@ enum ls_rc ls_local_server_verify(const struct ls_ctl_node *n, const struct ls_s
         return verify_place(n, err);
     }
     LS_AUTO char *advice = ls_setup_log_advice("mariadb");
-    ls_error_set(err, LS_E_INVAL,
-                 "The server runs without %s, although %s sets that. %s, fix the cause and stop "
-                 "the server",
-                 lacks, ls_setup_settings_path(), advice);
-    return LS_E_INVAL;
+    return ls_error_set(
+        err, LS_E_INVAL,
+        "The server runs without %s, although %s sets that. %s, fix the cause and stop "
+        "the server",
+        lacks, ls_setup_settings_path(), advice);
 }
 
 void ls_local_server_show_page(const struct ls_ctl_node *n, const struct ls_setup_member *m)

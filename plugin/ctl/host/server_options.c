@@ -85,7 +85,7 @@ static void complain(const char *text, struct ls_error *err)
     at = error != NULL ? error + strlen("[ERROR] ")
          : at != NULL  ? at + strlen(FAILURE)
                        : "mariadbd --help --verbose lists no options";
-    ls_error_set(
+    (void)ls_error_set(
         err, LS_E_INVAL,
         "The server would not start again, and nothing was changed. Correct its option files: %.*s",
         (int)strcspn(at, "\n"), at);

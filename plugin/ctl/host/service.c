@@ -57,8 +57,7 @@ static enum ls_rc fail_with_log(const char *unit, enum ls_rc rc, const char *wha
 {
     LS_AUTO char *advice = ls_setup_log_advice(unit);
 
-    ls_error_set(err, rc, "%s. %s, and fix the cause", what, advice);
-    return rc;
+    return ls_error_set(err, rc, "%s. %s, and fix the cause", what, advice);
 }
 
 enum ls_rc ls_setup_start(struct ls_setup_start *s, const char *unit, const char **argv,

@@ -70,7 +70,7 @@ enum ls_rc ls_setup_ca_read(struct ls_setup_ca *out, struct ls_error *err)
 
     rc = rc != LS_OK ? rc : read_if_there(LS_TLS_CA, &text, err);
     if (rc == LS_OK && text != NULL && (rc = take_chain(out, text, err)) != LS_OK) {
-        ls_error_wrap(err, rc, LS_SETUP_CA_DIR "/" LS_TLS_CA);
+        (void)ls_error_wrap(err, rc, LS_SETUP_CA_DIR "/" LS_TLS_CA);
     }
     return rc;
 }

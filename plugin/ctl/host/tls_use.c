@@ -40,7 +40,7 @@ struct ls_ctl_node_tls ls_ctl_node_tls(const struct ls_ctl_node *n)
         struct ls_x509_info info;
         tls.days_known = cert != NULL && ls_x509_describe(cert, &info, NULL) == LS_OK;
         if (tls.days_known && ca != NULL) {
-            ls_x509_check_issuer(cert, ca, &info.not_after_s, NULL);
+            (void)ls_x509_check_issuer(cert, ca, &info.not_after_s, NULL);
         }
         tls.days = tls.days_known ? ls_ctl_tls_days_until(info.not_after_s) : 0;
     }

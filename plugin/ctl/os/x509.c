@@ -276,7 +276,7 @@ enum ls_rc ls_x509_sign(const struct ls_x509_request *r, char **cert, struct ls_
         if (rc == LS_OK) {
             rc = find_issuer(certs, ca_key, &issuer, err);
         } else if (certs != NULL) {
-            ls_error_wrap(err, rc, "the CA");
+            (void)ls_error_wrap(err, rc, "the CA");
         }
     }
     if (rc == LS_OK) {

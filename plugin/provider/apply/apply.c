@@ -344,7 +344,7 @@ static void prepare_rows(struct ls_provider *p, void *recv_ctx, struct ls_remote
     r->after_crash = ls_reapply_covers(p, r->seqno);
     r->repeats_rows = ls_other_engines_may_repeat(p, r, flags);
     if (!ls_cache_space_claim(r->rows.len) || r->repeats_rows) {
-        ls_apply_wait(p, recv_ctx, r->seqno - 1, -1);
+        ls_apply_wait(p, recv_ctx, r->seqno - 1);
     }
     if (r->after_crash) {
         ls_hidden_rows_recover(&p->apply->hidden_rows, r->rows);
@@ -358,7 +358,7 @@ static void keep_source_position(struct ls_provider *p, void *recv_ctx, int64_t 
     struct ls_server_gtid gtid;
 
     if (ls_source_position_find(view, &gtid)) {
-        ls_apply_wait(p, recv_ctx, seqno - 1, -1);
+        ls_apply_wait(p, recv_ctx, seqno - 1);
         ls_source_position_applied(gtid);
     }
 }
@@ -481,7 +481,8 @@ static bool is_handed(void *arg)
     return atomic_load(&w->p->queue.first_handed) <= w->upto;
 }
 
-enum ls_rc ls_apply_wait(struct ls_provider *p, void *recv_ctx, int64_t seqno, int64_t deadline_us)
+static enum ls_rc wait_until(struct ls_provider *p, void *recv_ctx, int64_t seqno,
+                             int64_t deadline_us)
 {
     struct handed_wait w = {p, seqno};
     struct ls_item item;
@@ -499,6 +500,11 @@ enum ls_rc ls_apply_wait(struct ls_provider *p, void *recv_ctx, int64_t seqno, i
         }
     }
     return rc;
+}
+
+void ls_apply_wait(struct ls_provider *p, void *recv_ctx, int64_t seqno)
+{
+    (void)wait_until(p, recv_ctx, seqno, -1); /* only a deadline makes it fail */
 }
 
 /* For a write-set that failed certification the server only stores the position. InnoDB writes its
@@ -547,7 +553,7 @@ static bool follow_change(struct ls_provider *p, void *recv_ctx, struct ls_item 
                                item->seqno <= p->apply->reapply_upto);
     }
     if (ls_guard_is_near(p->change.guard, view.data, view.data_size)) {
-        ls_apply_wait(p, recv_ctx, item->seqno - 1, -1);
+        ls_apply_wait(p, recv_ctx, item->seqno - 1);
         ls_guard_enter(p->change.guard, item->stream);
     }
     return false;
@@ -581,7 +587,7 @@ void ls_apply_item(struct ls_provider *p, void *recv_ctx, struct ls_item *item,
     struct ls_remote r = {.kind = LS_HANDLE_REMOTE, .seqno = item->seqno};
     bool waited = ls_monitor_position(&p->apply_order) < item->depends_on;
 
-    ls_apply_wait(p, recv_ctx, item->depends_on, -1);
+    ls_apply_wait(p, recv_ctx, item->depends_on);
     if (item->unwanted || is_superseded(p, item)) {
         finish(p, &r);
         return;
@@ -614,7 +620,7 @@ void ls_apply_drain(struct ls_provider *p, void *recv_ctx, int64_t seqno, int64_
         int64_t log_us = ls_clock_us() + LOG_WAIT_US;
         bool last = deadline_us >= 0 && deadline_us <= log_us;
         int64_t until_us = last ? deadline_us : log_us;
-        rc = recv_ctx != NULL ? ls_apply_wait(p, recv_ctx, seqno, until_us)
+        rc = recv_ctx != NULL ? wait_until(p, recv_ctx, seqno, until_us)
                               : ls_monitor_wait(&p->apply_order, seqno, until_us, ends, p);
         if (last) {
             break;

@@ -27,9 +27,9 @@ void ls_apply_load(struct ls_provider *p, struct ls_item *item);
 void ls_apply_count_start(struct ls_provider *p, const struct ls_item *item, bool waited);
 /* Releases what the item holds, also of the log. */
 void ls_apply_item_done(struct ls_provider *p, struct ls_item *item);
-/* Waits until everything up to seqno is applied, or until deadline_us (-1: none). Meanwhile this
- * applier applies what was handed over (order/queue.h). */
-enum ls_rc ls_apply_wait(struct ls_provider *p, void *recv_ctx, int64_t seqno, int64_t deadline_us);
+/* Waits until everything up to seqno is applied. Meanwhile this applier applies what was handed
+ * over (order/queue.h). */
+void ls_apply_wait(struct ls_provider *p, void *recv_ctx, int64_t seqno);
 void ls_apply_item(struct ls_provider *p, void *recv_ctx, struct ls_item *item,
                    wsrep_bool_t *exit_loop);
 /* The same for long waits, which it logs every ten seconds with `what_for`. recv_ctx is NULL on

@@ -268,7 +268,7 @@ static size_t apply_group(const struct run *run, void *recv_ctx, wsrep_bool_t *e
     struct ls_remote r = {.kind = LS_HANDLE_REMOTE};
     wsrep_bool_t exits = false;
 
-    ls_apply_wait(p, recv_ctx, run->span.depends_on, -1);
+    ls_apply_wait(p, recv_ctx, run->span.depends_on);
     const size_t count = confirm(run, &r.group.members);
     if (count == 0) {
         return 0;

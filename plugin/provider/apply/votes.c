@@ -213,7 +213,7 @@ static void order(struct ls_provider *p, const struct ls_vote *vote)
     if (e != NULL) {
         bool fits = ls_vote_encode(vote, &w);
         LS_ASSERT(fits);
-        ls_engine_submit_control(e, LS_ENTRY_RECORD, buf, (size_t)(w.pos - buf));
+        (void)ls_engine_submit_control(e, LS_ENTRY_RECORD, buf, (size_t)(w.pos - buf));
         ls_node_drop_engine(p);
     }
 }

@@ -120,7 +120,7 @@ static wsrep_status_t enter_local(struct ls_provider *p, struct ls_trx *trx)
     if (!its_turn && ls_server_holds_table_locks()) {
         its_turn = wait_with_locks(p, trx);
     } else {
-        ls_monitor_wait(&p->commit_order, trx->seqno - 1, -1, gives_way, trx);
+        (void)ls_monitor_wait(&p->commit_order, trx->seqno - 1, -1, gives_way, trx);
         its_turn = true;
     }
     await_earlier_commits(p, trx);
@@ -261,7 +261,7 @@ wsrep_status_t ls_commit_order_enter(wsrep_t *self, const wsrep_ws_handle_t *han
         ls_fatal_unreadable(p, r->seqno);
     }
     ls_durability_classify(r);
-    ls_monitor_wait(&p->commit_order, r->seqno - r->group.earlier - 1, -1, NULL, NULL);
+    ls_monitor_await(&p->commit_order, r->seqno - r->group.earlier - 1);
     if (ls_retry_bars_commit(p, r->seqno)) {
         return WSREP_NODE_FAIL;
     }

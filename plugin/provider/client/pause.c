@@ -118,7 +118,7 @@ static void revoke_desync(struct ls_provider *p)
                 p->state.donations == 0 && !p->state.left_flow;
     ls_mutex_unlock(&p->lock);
     if (back) {
-        ls_state_announce(p, LS_NODE_JOINED, false, ls_monitor_position(&p->apply_order));
+        (void)ls_state_announce(p, LS_NODE_JOINED, false, ls_monitor_position(&p->apply_order));
     }
 }
 
@@ -170,7 +170,7 @@ wsrep_status_t ls_pause_resync(wsrep_t *self)
     bool last = p->state.desyncs > 0 && --p->state.desyncs == 0 && p->state.donations == 0;
     ls_mutex_unlock(&p->lock);
     if (last) {
-        ls_state_announce(p, LS_NODE_JOINED, false, ls_monitor_position(&p->apply_order));
+        (void)ls_state_announce(p, LS_NODE_JOINED, false, ls_monitor_position(&p->apply_order));
     }
     return WSREP_OK;
 }

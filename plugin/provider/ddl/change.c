@@ -407,7 +407,8 @@ static enum ls_rc request(struct ls_provider *p, const char *text, struct ls_cha
         rc = name_members(p, r, err);
     }
     if (rc == LS_OK && (rc = submit(p, r, seen)) != LS_OK) {
-        ls_error_set(err, rc, "Cannot send the record of a schema change: %s", ls_rc_name(rc));
+        (void)ls_error_set(err, rc, "Cannot send the record of a schema change: %s",
+                           ls_rc_name(rc));
     }
     return rc;
 }

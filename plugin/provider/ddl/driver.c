@@ -73,7 +73,7 @@ static void act(struct ls_provider *p, int64_t seqno, bool abandoned,
 
     if (e != NULL) {
         ls_clearance_encode(&(struct ls_clearance){seqno, a->says}, bytes);
-        ls_engine_submit_control(e, LS_ENTRY_RECORD, bytes, sizeof(bytes));
+        (void)ls_engine_submit_control(e, LS_ENTRY_RECORD, bytes, sizeof(bytes));
         ls_node_drop_engine(p);
     }
     if (a->leaves) {

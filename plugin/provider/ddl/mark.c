@@ -26,7 +26,7 @@ static bool sync_database(struct ls_provider *p)
     } while (ls_unrecorded_waits_for_files(rc, "the database's files", &err));
     if (rc != LS_OK) {
         atomic_store(&p->data.sync_failed, true);
-        ls_error_wrap(&err, rc, "A DDL statement may not have reached this node's disk");
+        (void)ls_error_wrap(&err, rc, "A DDL statement may not have reached this node's disk");
         ls_fatal_unconfirmed(p, err.text);
     }
     atomic_store(&p->data.synced_at, applied);
@@ -55,7 +55,7 @@ void ls_ddl_mark_begin(struct ls_provider *p, int64_t seqno, uint64_t fingerprin
 void ls_ddl_mark_end(struct ls_provider *p)
 {
     if (sync_database(p)) {
-        ls_saved_state_mark_safe(p->data.saved, NULL);
+        (void)ls_saved_state_mark_safe(p->data.saved, NULL);
     }
 }
 
@@ -77,7 +77,7 @@ void ls_ddl_mark_hold(struct ls_provider *p, int64_t seqno)
 
 void ls_ddl_mark_release(struct ls_provider *p)
 {
-    ls_saved_state_mark_safe(p->data.saved, NULL);
+    (void)ls_saved_state_mark_safe(p->data.saved, NULL);
     ls_mutex_lock(&p->lock);
     p->data.unconfirmed--;
     ls_cond_broadcast(&p->changed);
@@ -122,6 +122,6 @@ void ls_ddl_mark_disconnected(struct ls_provider *p)
     p->data.ddl_seqno = seqno;
     marks -= !atomic_exchange(&p->data.ddl_interrupted, true); /* that state has one mark */
     while (marks-- > 0) {
-        ls_saved_state_mark_safe(p->data.saved, NULL);
+        (void)ls_saved_state_mark_safe(p->data.saved, NULL);
     }
 }

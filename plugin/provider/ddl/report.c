@@ -62,7 +62,8 @@ static void save_mismatches(struct ls_provider *p)
     struct ls_error err = {};
 
     if (write_mismatches(p, &err) != LS_OK && atomic_load(&p->state.phase) != LS_PHASE_JOINER) {
-        ls_error_wrap(&err, err.code, "this node may differ after DDL, and cannot record that");
+        (void)ls_error_wrap(&err, err.code,
+                            "this node may differ after DDL, and cannot record that");
         ls_fatal_diverge(p, err.text);
     }
 }
@@ -263,7 +264,7 @@ void ls_outcome_send_due(struct ls_provider *p)
            !atomic_load(&p->state.inconsistent) &&
            ls_outcomes_next_due(&p->apply->outcomes, applied, now_us, &o)) {
         ls_mutex_unlock(&p->lock);
-        ls_engine_submit_control(e, LS_ENTRY_RECORD, bytes, ls_outcome_encode(&o, bytes));
+        (void)ls_engine_submit_control(e, LS_ENTRY_RECORD, bytes, ls_outcome_encode(&o, bytes));
         ls_mutex_lock(&p->lock);
     }
     int64_t unlogged = ls_outcomes_first_unlogged(&p->apply->outcomes);

@@ -182,6 +182,13 @@ enum ls_rc ls_monitor_wait(struct ls_monitor *o, int64_t number, int64_t deadlin
     return rc;
 }
 
+void ls_monitor_await(struct ls_monitor *o, int64_t number)
+{
+    enum ls_rc rc = ls_monitor_wait(o, number, -1, NULL, NULL);
+
+    LS_ASSERT(rc == LS_OK);
+}
+
 void ls_monitor_kick(struct ls_monitor *o, int64_t number)
 {
     ls_mutex_lock(&o->lock);

@@ -61,6 +61,8 @@ bool ls_monitor_pass(struct ls_monitor *o, int64_t number);
  * reached is LS_OK whatever cancel would say. */
 enum ls_rc ls_monitor_wait(struct ls_monitor *o, int64_t number, int64_t deadline_us,
                            ls_monitor_cancel cancel, void *arg);
+/* Waits until position >= number, without a deadline, and cannot be cancelled. */
+void ls_monitor_await(struct ls_monitor *o, int64_t number);
 
 /* Makes the threads that wait for this number call their cancel function. */
 void ls_monitor_kick(struct ls_monitor *o, int64_t number);

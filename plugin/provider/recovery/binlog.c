@@ -492,7 +492,7 @@ struct ls_commit_plan ls_node_binlog_commits(struct ls_provider *p, int64_t seqn
     }
     if ((plan.lead != LS_LEAD_NONE && has_rotated(p)) || !p->binlog.settled ||
         plan.lead != p->binlog.lead) {
-        ls_monitor_wait(&p->apply_order, seqno - 1, -1, NULL, NULL);
+        ls_monitor_await(&p->apply_order, seqno - 1);
         settle(p, plan.lead);
     }
     ls_binlog_unsynced_follow(ls_monitor_position(&p->apply_order));

@@ -43,7 +43,7 @@ static void do_barrier(struct ls_provider *p, void *recv_ctx, struct ls_item *it
         ls_views_roles(p, item);
         break;
     case LS_ITEM_RECOVERED:
-        ls_apply_wait(p, recv_ctx, item->seqno, -1);
+        ls_apply_wait(p, recv_ctx, item->seqno);
         ls_outcome_recovered(p, item, p->recv->skip_upto);
         break;
     case LS_ITEM_FINAL:

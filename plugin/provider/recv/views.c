@@ -349,7 +349,7 @@ void ls_views_connected(struct ls_provider *p, void *recv_ctx, struct ls_item *i
     const struct ls_join *join = item->join;
 
     ls_inspection_allow(true);
-    ls_apply_wait(p, recv_ctx, item->seqno, -1);
+    ls_apply_wait(p, recv_ctx, item->seqno);
     if (atomic_load(&p->state.inconsistent)) {
         return;
     }
@@ -509,7 +509,7 @@ static bool is_doubted(struct ls_provider *p)
 
 static void take_view(struct ls_provider *p, void *recv_ctx, struct ls_item *item)
 {
-    ls_apply_wait(p, recv_ctx, item->seqno - 1, -1);
+    ls_apply_wait(p, recv_ctx, item->seqno - 1);
     if (item->parting && leaving(p)) {
         /* this view is for the other nodes; here the final view follows */
         p->recv->left_at = item->seqno;
@@ -563,7 +563,7 @@ void ls_views_primary(struct ls_provider *p, void *recv_ctx, struct ls_item *ite
 
 void ls_views_nonprimary(struct ls_provider *p, void *recv_ctx, struct ls_item *item)
 {
-    ls_apply_wait(p, recv_ctx, item->seqno, -1);
+    ls_apply_wait(p, recv_ctx, item->seqno);
     p->recv->rejoin = true;
     /* A non-primary node ceases to be desynced and returns as Synced. Otherwise the server would
      * wait for synced_cb until a client resyncs it. A donation continues, and ends by itself. */
@@ -597,7 +597,7 @@ void ls_views_cut_off(struct ls_provider *p, void *recv_ctx)
 
 void ls_views_synced(struct ls_provider *p, void *recv_ctx, struct ls_item *item)
 {
-    ls_apply_wait(p, recv_ctx, item->seqno, -1);
+    ls_apply_wait(p, recv_ctx, item->seqno);
     if (atomic_load(&p->state.inconsistent)) {
         return;
     }
@@ -628,9 +628,9 @@ static void save_final(struct ls_provider *p)
     if (s.position.seqno >= 0 && !ls_uuid_is_zero(&s.position.uuid)) {
         ls_exit_position_set(ls_saved_state_dir(p->data.saved), &s);
         s.position.seqno = LS_SEQNO_UNDEFINED;
-        ls_saved_state_set(p->data.saved, &s, &err);
+        (void)ls_saved_state_set(p->data.saved, &s, &err);
     }
-    ls_gvwstate_remove(p->server.data_dir, &err);
+    (void)ls_gvwstate_remove(p->server.data_dir, &err);
 }
 
 static bool ends_by_failure(struct ls_provider *p)

@@ -90,7 +90,7 @@ static bool read_item(struct ls_provider *p, struct turn *t)
     t->depends_on = c->taken - t->item.overlap;
     t->answer.seqno = t->item.seqno;
     if (t->item.overlap == 0 && t->item.size > sizeof(c->buffer)) {
-        ls_monitor_wait(&p->apply_order, t->depends_on, -1, NULL, NULL);
+        ls_monitor_await(&p->apply_order, t->depends_on);
     }
     if ((t->events = ls_spill_alloc((size_t)t->item.size + 1)) == NULL) {
         ls_error_log("The restore ends: there is no memory for the %u bytes of seqno %lld",
@@ -191,7 +191,7 @@ wsrep_status_t ls_restore_order_enter(wsrep_t *self, const wsrep_ws_handle_t *ha
         ls_stored_position_discard(true);
         return WSREP_OK;
     }
-    ls_monitor_wait(&ls_node_of(self)->commit_order, t->seqno - t->earlier - 1, -1, NULL, NULL);
+    ls_monitor_await(&ls_node_of(self)->commit_order, t->seqno - t->earlier - 1);
     ls_gtid_counter_draw_for_group((unsigned)t->earlier + 1);
     return WSREP_OK;
 }
@@ -367,7 +367,7 @@ static bool perform_group(struct ls_provider *p, void *recv_ctx, const struct tu
         ls_merge_add(&merge, (struct ls_piece){t->events, t->item.size});
     }
     const struct ls_piece events = ls_merge_end(&merge);
-    ls_monitor_wait(&p->apply_order, group.depends_on, -1, NULL, NULL);
+    ls_monitor_await(&p->apply_order, group.depends_on);
     if (!atomic_load(&p->restore->failed) &&
         !present(p, recv_ctx, &group, (wsrep_buf_t){events.data, events.len}) &&
         !group.is_taken_back && group.answer.vote == LS_VOTE_SUCCESS) {
@@ -385,7 +385,7 @@ static bool perform_group(struct ls_provider *p, void *recv_ctx, const struct tu
 
 static void perform_singly(struct ls_provider *p, void *recv_ctx, struct turn *t)
 {
-    ls_monitor_wait(&p->apply_order, t->depends_on, -1, NULL, NULL);
+    ls_monitor_await(&p->apply_order, t->depends_on);
     if (!atomic_load(&p->restore->failed) && !refuses_statement(p, t)) {
         perform(p, recv_ctx, t);
     }

@@ -66,7 +66,7 @@ static void show_views(struct ls_provider *p, void *recv_ctx)
     ls_mutex_lock(&c->reading);
     c->ended = true;
     ls_mutex_unlock(&c->reading);
-    ls_monitor_wait(&p->apply_order, c->taken, -1, NULL, NULL);
+    ls_monitor_await(&p->apply_order, c->taken);
     ls_restore_view_final(p, recv_ctx);
 }
 

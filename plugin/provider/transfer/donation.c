@@ -36,9 +36,9 @@ static bool end_donation(struct ls_provider *p, int64_t seqno)
     if (!donating) {
         return false;
     }
-    ls_state_announce(p, LS_NODE_JOINED, false, seqno);
+    (void)ls_state_announce(p, LS_NODE_JOINED, false, seqno);
     if (desynced) {
-        ls_state_announce(p, LS_NODE_DONOR, true, ls_monitor_position(&p->apply_order));
+        (void)ls_state_announce(p, LS_NODE_DONOR, true, ls_monitor_position(&p->apply_order));
     }
     return true;
 }

@@ -55,7 +55,8 @@ bool ls_failed_donors_add(struct ls_provider *p, const struct ls_uuid *donor)
     char path[PATH_MAX], line[FILE_MAX];
 
     snprintf(line, sizeof(line), "%s\n", LS_UUID_STR(donor));
-    ls_file_replace(path_of(p, path), line, strlen(line), NULL); /* only a preference is at stake */
+    (void)ls_file_replace(path_of(p, path), line, strlen(line),
+                          NULL); /* only a preference is at stake */
     if (has_failed(f, donor) || f->count == LS_MAX_MEMBERS) {
         return false;
     }
@@ -68,7 +69,7 @@ void ls_failed_donors_clear(struct ls_provider *p)
     char path[PATH_MAX];
 
     p->transfer->failed.count = 0;
-    ls_file_unlink(path_of(p, path), NULL);
+    (void)ls_file_unlink(path_of(p, path), NULL);
 }
 
 static bool differs(const struct ls_provider *p, const struct ls_member *m)

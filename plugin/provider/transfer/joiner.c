@@ -72,7 +72,7 @@ static enum ls_rc submit_request(struct ls_provider *p, const struct ask *ask)
      * that Galera would choose. */
     const struct ls_uuid *spared = ls_requests_is_dump(&r) ? &ls_uuid_zero : &stats.writer.id;
     ls_mutex_lock(&p->lock);
-    ls_failed_donors_list(p, spared, r.donors, sizeof(r.donors));
+    (void)ls_failed_donors_list(p, spared, r.donors, sizeof(r.donors));
     bool waits = !r.ist_wanted && ls_failed_donors_avoid_mismatches(
                                       p, spared, r.donors, sizeof(r.donors)) == LS_E_NOTFOUND;
     ls_mutex_unlock(&p->lock);
@@ -262,9 +262,9 @@ static void take_over(struct ls_provider *p, const struct ls_join *join)
     struct ls_grastate s = {.position = {.uuid = join->config.group, .seqno = LS_SEQNO_UNDEFINED}};
 
     ls_saved_state_mark_replaced(p->data.saved);
-    ls_saved_state_set(p->data.saved, &s, NULL);
+    (void)ls_saved_state_set(p->data.saved, &s, NULL);
     if (atomic_exchange(&p->data.diverged, false)) {
-        ls_saved_state_mark_safe(p->data.saved, NULL);
+        (void)ls_saved_state_mark_safe(p->data.saved, NULL);
     }
 }
 
@@ -281,7 +281,7 @@ static void save_sst(struct ls_provider *p, const struct ls_join *join, struct a
         ls_mutex_unlock(&p->lock);
         ls_outcome_copied(p, &donor);
         take_over(p, join);
-        ls_saved_state_mark_safe(p->data.saved, NULL);
+        (void)ls_saved_state_mark_safe(p->data.saved, NULL);
         ls_ddl_mark_settle(p);
     }
 }
@@ -669,9 +669,9 @@ static void refuse_old_cluster(struct ls_provider *p, const struct ls_uuid *grou
 
     if (rc != LS_OK && rc != LS_E_NOTFOUND) {
         p->data.intact = true;
-        ls_error_wrap(&err, rc,
-                      "An SST would replace a restored database. To permit that, delete "
-                      "lockstep-restored.dat");
+        (void)ls_error_wrap(&err, rc,
+                            "An SST would replace a restored database. To permit that, delete "
+                            "lockstep-restored.dat");
         ls_fatal_abort(p, err.text);
     }
     if (rc == LS_OK && ls_uuid_equal(&from.uuid, group)) {

@@ -288,7 +288,7 @@ void ls_requests_deliver(struct ls_provider *p, const struct ls_entry *e)
         /* Before what is ordered so far is applied, which may take minutes: a view that comes
          * meanwhile shows the state that the log has, and a second joiner must not choose this
          * node. */
-        ls_state_announce(p, LS_NODE_DONOR, false, ls_monitor_position(&p->apply_order));
+        (void)ls_state_announce(p, LS_NODE_DONOR, false, ls_monitor_position(&p->apply_order));
         ls_state_update_flow(p);
         queue_donation(p, e, &r);
     }

@@ -119,7 +119,7 @@ static struct ls_ws_builder *with_table(int64_t seqno, enum ls_key_type type)
 {
     struct ls_ws_builder *b = ls_ws_builder_create();
 
-    ls_ws_add_key(b, &(struct ls_piece){&seqno, sizeof(seqno)}, 1, type);
+    (void)ls_ws_add_key(b, &(struct ls_piece){&seqno, sizeof(seqno)}, 1, type);
     return b;
 }
 

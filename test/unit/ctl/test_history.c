@@ -74,8 +74,8 @@ static void errors_count_up_to_the_cut(void **state)
     report(&f, 1, (struct ls_outcome){LS_OUTCOME_FAILED, 6, 1050, ""});
     vote(&f, 7, true, LS_VOTE_SUCCESS);
     assert_int_equal(decide(&f, 5, LS_WS_ISOLATION, true), LS_FATE_OPEN);
-    ls_fates_note(&f, &(struct ls_entry){.type = LS_ENTRY_CONFIG, .flags = LS_EF_SEQNO, .seqno = 9},
-                  NULL);
+    (void)ls_fates_note(
+        &f, &(struct ls_entry){.type = LS_ENTRY_CONFIG, .flags = LS_EF_SEQNO, .seqno = 9}, NULL);
     cut(&f, 6);
     report(&f, 0, (struct ls_outcome){LS_OUTCOME_FAILED, 6, 1050, ""});
     report(&f, 2, (struct ls_outcome){LS_OUTCOME_MISMATCH, 6, 1050, ""});

@@ -176,7 +176,7 @@ static uint64_t expect_left(const struct segment_image *m, size_t at, bool *is_l
     *is_last = false;
     if (at < m->offsets[0]) {
         struct ls_segment_header h;
-        ls_segment_header_decode(m->data, m->size, &h, NULL);
+        (void)ls_segment_header_decode(m->data, m->size, &h, NULL);
         /* the oldest segment is given up like a purged one */
         return at < ls_log_context_start(h.format) + h.context_size && m->base > 0 ? m->base : 240;
     }

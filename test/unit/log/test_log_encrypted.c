@@ -273,7 +273,7 @@ static void encryption_is_turned_on_and_off(void **state)
     long_open(f, with(f, NULL));
     ls_log_set_limits(f->log, &(struct ls_log_limits){});
     long_fill(f, 6, LS_VERDICT_PASS);
-    ls_log_reserve_next(f->log, true, NULL);
+    (void)ls_log_reserve_next(f->log, true, NULL);
     long_purge(f, f->tail.index);
     uint64_t clear = f->tail.index;
     assert_true(payload_is_visible(f, clear));

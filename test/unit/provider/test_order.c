@@ -158,8 +158,8 @@ static void *apply_main(void *arg)
             return NULL;
         }
         int64_t depends_on = n - 1 - (int64_t)ls_prng_below(&prng, 4);
-        ls_monitor_wait(w->apply, depends_on, -1, NULL, NULL);
-        ls_monitor_wait(w->commit, n - 1, -1, NULL, NULL);
+        (void)ls_monitor_wait(w->apply, depends_on, -1, NULL, NULL);
+        (void)ls_monitor_wait(w->commit, n - 1, -1, NULL, NULL);
         assert_int_equal(atomic_exchange(w->in_commit, n), n - 1);
         ls_monitor_pass(w->commit, n);
         ls_monitor_pass(w->apply, n);

@@ -81,8 +81,8 @@ static void test_a_member_may_claim_a_request_that_the_joiner_missed(void **stat
     struct ls_sst_wait *w = &p.transfer->sst;
 
     *w = (struct ls_sst_wait){.state = LS_SST_REFUSED, .missed_at = 40};
-    dials(2, 7, 40);
-    dials(1, 7, 41);
+    (void)dials(2, 7, 40);
+    (void)dials(1, 7, 41);
     assert_int_equal(w->state, LS_SST_REFUSED);
     assert_int_equal(dials(1, 7, 40), LS_E_BUSY);
     assert_int_equal(w->state, LS_SST_GRANTED);

@@ -279,7 +279,7 @@ static void test_hello(void **state)
     for (size_t cut = 0; cut < n; cut++) {
         uint8_t *exact = malloc(cut + 1);
         memcpy(exact, frame + LS_FRAME_HEADER_SIZE, cut);
-        ls_hello_decode(exact, cut, &got, &err); /* may be whole at a field's end */
+        (void)ls_hello_decode(exact, cut, &got, &err); /* may be whole at a field's end */
         free(exact);
     }
     /* The most that a node says about itself fits. */

@@ -126,7 +126,7 @@ static struct ls_ws_key last_key_of(const char *p1, const char *p2, const char *
     struct ls_ws_key key;
     size_t size;
 
-    add_key(b, p1, p2, p3, LS_KEY_UPDATE);
+    (void)add_key(b, p1, p2, p3, LS_KEY_UPDATE);
     uint8_t *bytes = encode(b, &plain, &size);
     assert_int_equal(ls_ws_view_init(&v, bytes, size, NULL), LS_OK);
     ls_ws_view_key(&v, v.key_count - 1, &key);
@@ -176,10 +176,10 @@ static void test_strongest_type_wins(void **state)
     size_t size;
 
     /* (db, t) first as a full key, then as a prefix, then full again and weaker */
-    add_key(b, "db", "t", NULL, LS_KEY_SHARED);
-    add_key(b, "db", "t", "row", LS_KEY_UPDATE);
-    add_key(b, "db", "t", "row", LS_KEY_SHARED);
-    add_key(b, NULL, NULL, NULL, LS_KEY_EXCLUSIVE);
+    (void)add_key(b, "db", "t", NULL, LS_KEY_SHARED);
+    (void)add_key(b, "db", "t", "row", LS_KEY_UPDATE);
+    (void)add_key(b, "db", "t", "row", LS_KEY_SHARED);
+    (void)add_key(b, NULL, NULL, NULL, LS_KEY_EXCLUSIVE);
     uint8_t *bytes = encode(b, &plain, &size);
     assert_int_equal(ls_ws_view_init(&v, bytes, size, NULL), LS_OK);
     assert_int_equal(v.key_count, 4);
@@ -262,8 +262,8 @@ static void test_every_truncation_is_refused(void **state)
     struct ls_ws_view v;
     size_t size;
 
-    add_key(b, "db", "t", "row", LS_KEY_EXCLUSIVE);
-    ls_ws_add_data(b, "abcdef", 6, true);
+    (void)add_key(b, "db", "t", "row", LS_KEY_EXCLUSIVE);
+    (void)ls_ws_add_data(b, "abcdef", 6, true);
     uint8_t *bytes = encode(b, &plain, &size);
     for (size_t n = 0; n < size; n++) {
         struct ls_error err = {0};
@@ -307,8 +307,8 @@ static void test_what_nobody_builds_is_refused(void **state)
     struct ls_ws_view v;
     size_t size;
 
-    add_key(b, "db", "t", "row", LS_KEY_EXCLUSIVE);
-    ls_ws_add_data(b, "abcdef", 6, true);
+    (void)add_key(b, "db", "t", "row", LS_KEY_EXCLUSIVE);
+    (void)ls_ws_add_data(b, "abcdef", 6, true);
     uint8_t *bytes = encode(b, &plain, &size);
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
         uint8_t before = bytes[cases[i].offset];

@@ -71,7 +71,7 @@ static enum ls_rc read_keys(const char *path, struct ls_log_keys *keys, struct l
         ls_cipher_wipe(text, size);
     }
     if (rc != LS_OK) {
-        ls_error_wrap(err, rc, "cannot use archive-key-file %s", path);
+        (void)ls_error_wrap(err, rc, "cannot use archive-key-file %s", path);
         return err->code = LS_E_IO;
     }
     return LS_OK;

@@ -87,7 +87,7 @@ enum ls_rc ls_credentials_read(const char *path, struct ls_credentials *out, str
         ls_cipher_wipe(text, size);
     }
     if (rc != LS_OK) {
-        ls_error_wrap(err, rc, "cannot use s3-credentials-file %s", path);
+        (void)ls_error_wrap(err, rc, "cannot use s3-credentials-file %s", path);
         return err->code = LS_E_IO;
     }
     return LS_OK;

@@ -41,7 +41,7 @@ enum ls_rc ls_web_identity_form(const struct ls_bucket_choice *c, struct ls_ctl_
 
     if (token[0] == '\0') {
         rc = rc != LS_OK ? rc : ls_error_set(err, LS_E_IO, "it is empty");
-        ls_error_wrap(err, rc, "cannot use s3-web-identity-token-file %s", c->token_file);
+        (void)ls_error_wrap(err, rc, "cannot use s3-web-identity-token-file %s", c->token_file);
         return err->code = LS_E_IO;
     }
     ls_ctl_buf_add(out, "Action=AssumeRoleWithWebIdentity&Version=2011-06-15&"

@@ -355,7 +355,7 @@ static const struct ls_columns *find_columns(const struct listing *l,
     struct ls_error why = {.text = "no server is connected"};
 
     if (l->schema == NULL && ls_source_is_excerpt()) {
-        ls_error_set(&why, LS_E_NOTFOUND, "no server is connected whose log has this seqno");
+        (void)ls_error_set(&why, LS_E_NOTFOUND, "no server is connected whose log has this seqno");
     }
     bool known = l->schema != NULL &&
                  ls_schema_columns(l->schema, l->seqno, map->db, map->name, &why) == LS_OK;

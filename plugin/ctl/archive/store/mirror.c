@@ -168,9 +168,9 @@ static enum ls_rc copy_pieces(struct ls_mirror *m, const char *dir, size_t from,
     }
     ls_ctl_progress_end();
     if (rc == LS_E_CORRUPT || rc == LS_E_NOTFOUND) {
-        ls_error_set(&m->shortfall, LS_E_CORRUPT,
-                     "the archived log is damaged after seqno %" PRId64 ": %s",
-                     m->last.end_index != 0 ? m->last.end_seqno : ids[from].base_seqno, err->text);
+        (void)ls_error_set(
+            &m->shortfall, LS_E_CORRUPT, "the archived log is damaged after seqno %" PRId64 ": %s",
+            m->last.end_index != 0 ? m->last.end_seqno : ids[from].base_seqno, err->text);
         rc = LS_OK;
     }
     rc = rc != LS_OK || !intact ? rc : ls_log_copy_commit(copy, err);
@@ -259,11 +259,11 @@ static size_t find_end(struct ls_mirror *m, size_t first, const struct ls_mirror
     m->shortfall = (struct ls_error){};
     for (; end < m->pieces.count && !is_chapter(m, end); end++) {
         if (!ls_piece_follows(&ids[end - 1], &ids[end])) {
-            ls_error_set(&m->shortfall, LS_E_CORRUPT,
-                         "the archived log is damaged: %s/log/%d lacks what follows seqno %" PRId64
-                         ", up to %" PRId64,
-                         ls_bucket_url(m->bucket), m->timeline, ids[end - 1].end_seqno,
-                         ids[end].base_seqno);
+            (void)ls_error_set(
+                &m->shortfall, LS_E_CORRUPT,
+                "the archived log is damaged: %s/log/%d lacks what follows seqno %" PRId64
+                ", up to %" PRId64,
+                ls_bucket_url(m->bucket), m->timeline, ids[end - 1].end_seqno, ids[end].base_seqno);
             break;
         }
         if (ids[end].base_seqno >= wish->last_seqno ||
@@ -271,8 +271,9 @@ static size_t find_end(struct ls_mirror *m, size_t first, const struct ls_mirror
             margin += 1 + ids[end].stored / PIECE_WORTH_BYTES;
         }
         if (margin > m->margin) {
-            ls_error_set(&m->shortfall, LS_E_BUSY, "the log was fetched only up to seqno %" PRId64,
-                         ids[end].base_seqno);
+            (void)ls_error_set(&m->shortfall, LS_E_BUSY,
+                               "the log was fetched only up to seqno %" PRId64,
+                               ids[end].base_seqno);
             break;
         }
     }

@@ -383,7 +383,7 @@ enum ls_rc ls_store_lock(const char *store, const char *part, int *fd, struct ls
         *fd = -1;
     }
     if (rc == LS_E_BUSY) {
-        ls_error_set(err, rc, "another lockstepctl is writing to %s/%s", store, part);
+        (void)ls_error_set(err, rc, "another lockstepctl is writing to %s/%s", store, part);
     }
     return rc;
 }

@@ -360,10 +360,11 @@ static enum ls_ctl_exit settle(struct adoption *a)
         if (!ls_wait_again(&wait)) {
             LS_AUTO char *advice = ls_setup_log_advice("mariadb");
 
-            ls_error_set(&err, wait.end,
-                         "The node has not reached all others with its new certificate. %s, and "
-                         "compare the clocks of the machines",
-                         advice);
+            (void)ls_error_set(
+                &err, wait.end,
+                "The node has not reached all others with its new certificate. %s, and "
+                "compare the clocks of the machines",
+                advice);
             return ls_setup_failed(&err);
         }
     }

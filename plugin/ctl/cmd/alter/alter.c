@@ -621,9 +621,9 @@ static enum ls_ctl_exit report(const struct alter *a)
     int64_t took_us = ls_clock_us() - a->began_us;
 
     if (r->end != LS_ALTER_GOING) {
-        ls_ctl_fail(exit_code(a), "%s %s.%s: %s. %s",
-                    r->end == LS_ALTER_REFUSED ? "not altering" : "stopped altering", r->db,
-                    r->table, r->why.text, state_text(a));
+        (void)ls_ctl_fail(exit_code(a), "%s %s.%s: %s. %s",
+                          r->end == LS_ALTER_REFUSED ? "not altering" : "stopped altering", r->db,
+                          r->table, r->why.text, state_text(a));
     } else if (a->changed && a->began) {
         ls_ctl_say(LS_CTL_GOOD, "Changed %s.%s in %s: %" PRId64 " rows", r->db, r->table,
                    ls_ctl_duration(took_us).text, a->copy.compared);

@@ -303,9 +303,9 @@ static enum ls_ctl_exit compare(const struct trial *t, json_t **out, struct ls_e
     json_object_update_new(result, json_pack("{s:b, s:I, s:I, s:o}", "passed", passed, "tables",
                                              tables, "rows", rows, "differences", differences));
     *out = result;
-    ls_error_set(err, LS_E_CORRUPT, "%s",
-                 equal ? "the newest backup is damaged"
-                       : "the restored copy differs from the cluster");
+    (void)ls_error_set(err, LS_E_CORRUPT, "%s",
+                       equal ? "the newest backup is damaged"
+                             : "the restored copy differs from the cluster");
     return passed ? LS_CTL_OK : LS_CTL_PROBLEM;
 }
 

@@ -89,11 +89,12 @@ static enum ls_rc try_out(const struct ls_invitation *in, struct ls_setup_member
     enum ls_rc rc =
         ls_setup_enrol(&local, LS_ENROL_ASK, &(struct ls_setup_ca){}, m, answer, &cause);
     if (answer->result == LS_ENROL_REFUSED) {
-        ls_error_set(err, rc, "%s cannot invite: %.400s", m->name, answer->reason);
+        (void)ls_error_set(err, rc, "%s cannot invite: %.400s", m->name, answer->reason);
     } else if (rc != LS_OK && ls_clock_wall_ms() / 1000 >= in->expires_s) {
         rc = LS_OK;
     } else if (rc != LS_OK) {
-        ls_error_set(err, rc, "Another program has port %u. Give --listen-port", in->inviter.port);
+        (void)ls_error_set(err, rc, "Another program has port %u. Give --listen-port",
+                           in->inviter.port);
     }
     return rc;
 }

@@ -123,7 +123,7 @@ static enum ls_rc redeem(const struct ls_enrol_request *r, const struct ls_ledge
     rc = rc != LS_OK ? rc : describe(r, a, err); /* a namesake may have become a member meanwhile */
     rc = rc != LS_OK ? rc : ls_setup_ca_sign(&own.ca, r->public_key, &chain, err);
     if (rc == LS_OK && !e->used && (rc = ls_ledger_use(own.ca.key_digest, r, err)) == LS_E_EXISTS) {
-        ls_error_set(err, rc, "another node has just used it");
+        (void)ls_error_set(err, rc, "another node has just used it");
     }
     if (rc == LS_OK && !e->arbitrator) {
         rc = ls_setup_settings_add_peers(ls_setup_address(&r->address).text, &changed, err);

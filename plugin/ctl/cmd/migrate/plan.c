@@ -26,7 +26,7 @@ enum ls_ctl_provider ls_migrate_target(void)
     enum ls_ctl_provider target = parse_provider(ls_migrate_to != NULL ? ls_migrate_to : "");
 
     if (target == LS_CTL_NO_PROVIDER) {
-        ls_ctl_fail(LS_CTL_USAGE, "Give the direction as --to lockstep or --to galera");
+        (void)ls_ctl_fail(LS_CTL_USAGE, "Give the direction as --to lockstep or --to galera");
     }
     return target;
 }

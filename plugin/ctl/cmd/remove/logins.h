@@ -5,7 +5,7 @@
 #include "plugin/ctl/cluster/cluster.h"
 #include "plugin/ctl/cluster/members.h"
 
-enum ls_logins_result {
+enum [[nodiscard]] ls_logins_result {
     LS_LOGINS_NONE, /* the cluster has no admin login */
     LS_LOGINS_ROTATED,
     LS_LOGINS_KEPT,   /* the account in use may not change it; a warning has said so */

@@ -4,7 +4,7 @@
 
 #include "plugin/ctl/cluster/members.h"
 
-enum ls_remove_verdict {
+enum [[nodiscard]] ls_remove_verdict {
     LS_REMOVE_EVICT,   /* a member */
     LS_REMOVE_FORGET,  /* a missing node */
     LS_REMOVE_UNKNOWN, /* this and the following refuse */

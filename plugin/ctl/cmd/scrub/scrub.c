@@ -72,7 +72,7 @@ enum round {
 static enum round complain(struct daemon *d, char *text)
 {
     if (once) {
-        ls_ctl_fail(LS_CTL_FAILED, "%s", text);
+        (void)ls_ctl_fail(LS_CTL_FAILED, "%s", text);
     } else if (d->complaint == NULL || strcmp(d->complaint, text) != 0) {
         ls_ctl_warn("%s. The scrub waits", text);
     }

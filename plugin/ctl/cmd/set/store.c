@@ -29,8 +29,8 @@ static struct ls_ctl_node *choose_node(const struct ls_ctl_cluster *c)
         }
     }
     (void)ls_ctl_cluster_warn(c);
-    ls_ctl_fail(LS_CTL_REFUSED, "Nothing was changed: no voter answers that is Synced. Run "
-                                "'lockstepctl status'");
+    (void)ls_ctl_fail(LS_CTL_REFUSED, "Nothing was changed: no voter answers that is Synced. Run "
+                                      "'lockstepctl status'");
     return NULL;
 }
 

@@ -21,7 +21,7 @@ static json_t *fetch(const char *dir, struct ls_error *err)
     json_t *view = rc == LS_OK ? json_loads(text, 0, NULL) : NULL;
 
     if (rc == LS_OK && !json_is_array(json_object_get(view, "nodes"))) {
-        ls_error_set(err, LS_E_CORRUPT, "%.300s gives no view of a cluster", path);
+        (void)ls_error_set(err, LS_E_CORRUPT, "%.300s gives no view of a cluster", path);
         json_decref(view);
         view = NULL;
     }

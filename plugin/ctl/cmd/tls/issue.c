@@ -296,7 +296,7 @@ static json_t *report_node(const struct node *n)
 {
     struct ls_x509_info info = {};
 
-    ls_x509_describe(n->cert, &info, NULL);
+    (void)ls_x509_describe(n->cert, &info, NULL);
     int64_t left = ls_ctl_tls_days_until(info.not_after_s + 60); /* it was signed a moment ago */
     ls_ctl_say(LS_CTL_PLAIN, "%s %s%s%s%s, valid for %lld days%s.", renew ? "Renewed" : "Issued",
                n->dir, info.hosts[0] != '\0' ? " (" : "", info.hosts,

@@ -90,7 +90,7 @@ void ls_client_replace_expect(struct ls_provider *p, bool is_expected)
         ls_ddl_mark_doubt(p);
         local.is_expected = true;
     } else if (!is_expected && local.is_expected) {
-        ls_saved_state_mark_safe(p->data.saved, NULL);
+        (void)ls_saved_state_mark_safe(p->data.saved, NULL);
         local.is_expected = false;
     }
 }

@@ -491,7 +491,8 @@ static bool refuses_for_files(struct ls_provider *p)
     if (!ls_retry_lacks_files(p, &local.run, &err)) {
         return false;
     }
-    ls_error_wrap(&err, LS_E_IO, "Not executed on any node. Use another node, or remove the cause");
+    (void)ls_error_wrap(&err, LS_E_IO,
+                        "Not executed on any node. Use another node, or remove the cause");
     return ls_server_fail_statement(err.text);
 }
 

@@ -8,7 +8,7 @@ bool ls_hook_event_job(void);
 /* Whether the hook is installed. */
 bool ls_event_job_is_hooked(void);
 
-enum ls_job_verdict {
+enum [[nodiscard]] ls_job_verdict {
     LS_JOB_SKIP,  /* without a word in the error log */
     LS_JOB_RUN,   /* as without the hook */
     LS_JOB_CLAIM, /* if claim() succeeds */

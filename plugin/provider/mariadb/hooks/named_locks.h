@@ -10,7 +10,7 @@
 
 #include <stddef.h>
 
-enum ls_named_result {
+enum [[nodiscard]] ls_named_result {
     LS_NAMED_GO_ON, /* to the server's lock */
     LS_NAMED_TIMED_OUT,
     LS_NAMED_FAILED, /* the session was killed, or has an error */

@@ -11,7 +11,7 @@
 #define LS_LOCK_BIDS_MAX 65536 /* part of the cluster format */
 #define LS_LOCK_BUCKETS 1024
 
-enum ls_lock_result {
+enum [[nodiscard]] ls_lock_result {
     LS_LOCK_RESULT_GRANTED,
     LS_LOCK_RESULT_QUEUED,
     /* The table has not taken the bid. */

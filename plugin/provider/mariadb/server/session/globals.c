@@ -67,8 +67,8 @@ execute(struct ls_own_session *s, struct ls_error *err, const char *fmt, ...)
     va_end(args);
     const unsigned error = ls_own_session_query(s, text, NULL, NULL);
     if (error != 0) {
-        ls_error_set(err, LS_E_INVAL, "%s (error %u)", ls_symbols.sql->error_text(s->client),
-                     error);
+        (void)ls_error_set(err, LS_E_INVAL, "%s (error %u)", ls_symbols.sql->error_text(s->client),
+                           error);
     }
     return error;
 }
@@ -108,7 +108,7 @@ unsigned ls_globals_set(struct ls_own_session *s, const char *name, const char *
     if (strcmp(name, LS_SHARED_NEEDS_TLS) == 0 && ls_option_parse_bool(value, &on) && on &&
         ls_own_session_query(s, "SELECT @@have_ssl", take_value, taken) == 0 &&
         strcmp(taken, "YES") != 0) {
-        ls_error_set(err, LS_E_INVAL, "this server has no certificate for clients");
+        (void)ls_error_set(err, LS_E_INVAL, "this server has no certificate for clients");
         return LS_ER_UNKNOWN_ERROR;
     }
     if (!ls_shared_is_number(value)) {
@@ -120,7 +120,7 @@ unsigned ls_globals_set(struct ls_own_session *s, const char *name, const char *
     snprintf(query, sizeof(query), "SELECT @@GLOBAL.%s", name);
     if (error == 0 && ls_own_session_query(s, query, take_value, taken) == 0 &&
         ls_shared_is_number(taken) && !ls_shared_is_same(name, value, taken)) {
-        ls_error_set(err, LS_E_INVAL, "the server has made it %s", taken);
+        (void)ls_error_set(err, LS_E_INVAL, "the server has made it %s", taken);
         error = LS_ER_UNKNOWN_ERROR;
     }
     return error;
