@@ -14,7 +14,6 @@
 #include "plugin/provider/delivery/context.h"
 #include "plugin/provider/delivery/delivery.h"
 #include "plugin/provider/disk_space.h"
-#include "plugin/provider/expect.h"
 #include "plugin/provider/log_key.h"
 #include "plugin/provider/mariadb/server/abi/server.h"
 #include "plugin/provider/mariadb/server/abi/services.h"
@@ -34,13 +33,15 @@
 #include "plugin/provider/transparent/engine_choice.h"
 #include "plugin/provider/transparent/facts.h"
 #include "plugin/provider/transparent/id_steps.h"
-#include "plugin/provider/unapplied.h"
 
 #include "certification/index/index.h"
+#include "gcomm/engine/engine.h"
 #include "gcomm/engine/peer_commits.h"
 #include "gcomm/log/identity.h"
 #include "gcomm/options/cluster_url.h"
 #include "gcomm/options/engine_options.h"
+#include "gcomm/options/provider_options.h"
+#include "sst/state/first_start.h"
 #include "sst/state/recovery_marks.h"
 #include "wsrep/base/alloc.h"
 #include "wsrep/base/logger.h"
@@ -53,6 +54,118 @@
 
 #define START_POLL_US 500000
 #define ABORT_WAIT_US 60000000
+
+/* ---- cluster.bootstrap_expect ---- */
+
+/* Reports to the replication engine whether this node is empty, by the evidence of its data
+ * directory (rule 41). */
+
+static enum ls_rc mark_chosen(void *ctx, struct ls_error *err)
+{
+    struct ls_provider *p = ctx;
+    struct ls_provider_settings s;
+
+    ls_provider_options_get(p->options, &s);
+    return ls_first_start_mark(s.base_dir, LS_FIRST_START_CHOSEN, err);
+}
+
+/* Between the creation of the engine and its connection. Fails if the node must not start. */
+static enum ls_rc prepare_expect(struct ls_provider *p, const struct ls_provider_settings *s,
+                                 struct ls_engine *e, struct ls_error *err)
+{
+    const struct ls_start_evidence *ev = ls_engine_evidence(e);
+    const struct ls_start_plan *plan = ls_engine_plan(e);
+    char database[LS_FIRST_START_NAME_SIZE];
+    struct ls_forming_disk disk;
+
+    if (s->bootstrap_expect == 0 || ev->bootstrap || !plan->fresh) {
+        return LS_OK;
+    }
+    enum ls_rc rc = ls_first_start_inspect(s->base_dir, p->server.data_dir, &disk, database, err);
+    if (rc != LS_OK) {
+        return rc;
+    }
+    disk.used = disk.used || p->server.start_position.seqno >= 0;
+    enum ls_forming_kind kind = ls_forming_classify(ev, plan, &disk);
+    if (kind == LS_FORMING_STANDALONE) {
+        return ls_error_set(err, LS_E_INVAL,
+                            "cluster.bootstrap_expect is set, but this node has the database "
+                            "'%.64s' and no cluster state. To keep its data, bootstrap it with "
+                            "--wsrep-new-cluster. To discard them, empty the data directory",
+                            database);
+    }
+    if (kind == LS_FORMING_USED || ls_recover_storage_is_open()) {
+        ls_info("cluster.bootstrap_expect has no effect, and this node only joins an existing "
+                "cluster: %s",
+                ls_recover_storage_is_open()
+                    ? "the server has opened its storage engines already, as it does with "
+                      "wsrep_sst_method=mysqldump or skip"
+                    : "its data directory has been in a cluster");
+        return LS_OK;
+    }
+    ls_engine_expect(e, s->bootstrap_expect, kind, mark_chosen, p);
+    return disk.chosen && disk.system_tables
+               ? ls_first_start_mark(s->base_dir, LS_FIRST_START_INSTALLED, err)
+               : LS_OK;
+}
+
+/* ---- unapplied commits ---- */
+
+/* Protects the commits in a write-set log that a joiner has set aside. They are lost only if the
+ * cluster was bootstrapped without them on purpose, or log.discard names the last of them.
+ *
+ * Collects the cluster's answer for ls_start_admitted(). */
+
+#define ADMITTED_POLL_US 100000
+
+/* The delivery thread takes the admission from the stream a moment after it was announced. */
+static bool get_admission(struct ls_provider *p, struct ls_start_answer *answer)
+{
+    ls_mutex_lock(&p->lock);
+    while (p->cluster.config.count == 0 && !ls_link_has_left(p->link.state)) {
+        ls_cond_wait_until(&p->changed, &p->lock, ls_clock_us() + ADMITTED_POLL_US);
+    }
+    bool admitted = p->cluster.config.count > 0;
+    *answer = (struct ls_start_answer){
+        .joined = {p->cluster.group, p->cluster.joined_seqno},
+        .epoch_id = p->cluster.config.epoch_id,
+        .rank = ls_epoch_rank(p->cluster.config.epoch, &p->cluster.config.epoch_id),
+        .takeover = p->cluster.config.takeover};
+    ls_mutex_unlock(&p->lock);
+    return admitted;
+}
+
+/* The node has set its log aside and has been admitted. LS_OK: that log may be deleted. */
+static enum ls_rc check_unapplied(struct ls_provider *p, const struct ls_engine *e,
+                                  struct ls_error *err)
+{
+    struct ls_start_evidence ev = *ls_engine_evidence(e);
+    struct ls_start_answer answer;
+    struct ls_start_plan plan;
+    enum ls_rc rc = LS_OK;
+
+    if (!get_admission(p, &answer)) {
+        return ls_error_set(err, LS_E_CLOSED, "this node left the cluster while it was joining");
+    }
+    ls_start_admitted(&ev, &answer, &plan);
+    if (plan.action == LS_START_ASK_POSITION) {
+        rc = ls_start_position_ask(p, LS_START_ASK_POSITION, &ev.data, err);
+        ls_start_admitted(&ev, &answer, &plan);
+    }
+    /* A storage engine that cannot start matters only if its answer does: an SST follows. */
+    if (plan.action == LS_START_REFUSE && rc != LS_OK) {
+        return rc;
+    }
+    if (plan.text[0] != '\0') {
+        ls_logger_write((enum ls_logger_level)plan.level, "%s", plan.text);
+    }
+    return plan.action != LS_START_REFUSE
+               ? LS_OK
+               : ls_error_set(err, LS_E_INVAL,
+                              "commits that only the write-set log has would be lost, see above");
+}
+
+/* ---- connecting ---- */
 
 static bool receives_sst(const struct ls_provider *p)
 {
@@ -414,7 +527,7 @@ static enum ls_rc wait_admitted(struct ls_provider *p, struct ls_provider_settin
     if (rc != LS_OK || !aside) {
         return rc;
     }
-    rc = ls_unapplied_check_join(p, e, err);
+    rc = check_unapplied(p, e, err);
     p->data.unapplied.seqno = LS_SEQNO_UNDEFINED; /* it has been reported */
     return rc == LS_OK ? ls_engine_drop_aside(e, err) : rc;
 }
@@ -443,7 +556,7 @@ static enum ls_rc connect_to(struct ls_provider *p, const char *cluster_name, co
         rc = create_engine(p, &s, cluster_name, &state, err);
     }
     if (rc == LS_OK) {
-        rc = ls_expect_prepare(p, &s, atomic_load(&p->link.engine), err);
+        rc = prepare_expect(p, &s, atomic_load(&p->link.engine), err);
     }
     if (rc == LS_OK) {
         rc = start_stream(p, url, bootstrap, err);

@@ -2,10 +2,21 @@
 #ifndef LS_PROVIDER_CONTEXT_H
 #define LS_PROVIDER_CONTEXT_H
 
-#include "plugin/provider/engine_events.h"
 #include "plugin/provider/node/fitness_rule.h"
 
+#include "wsrep/base/uuid.h"
+
 #include <stdint.h>
+
+/* All zero at first. */
+struct ls_engine_events {
+    struct ls_uuid leader;
+    uint64_t writer;          /* the number of the last appointment */
+    uint64_t paused_ns;       /* at the last call */
+    uint64_t paused_begin_ns; /* before this episode of flow control */
+    bool in_episode;
+    int64_t busy_us; /* the last call that found commits paused */
+};
 
 struct ls_root_context {
     bool was_primary;      /* at some time since the start */

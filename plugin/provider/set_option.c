@@ -1,12 +1,10 @@
 /* Passes changed options to the replication engine, and runs those that are admin requests. */
 #include "plugin/provider/set_option.h"
 
-#include "plugin/provider/admin/forget.h"
+#include "plugin/provider/admin/members.h"
 #include "plugin/provider/admin/migration_fence.h"
 #include "plugin/provider/admin/plan.h"
 #include "plugin/provider/admin/raise_format.h"
-#include "plugin/provider/admin/role.h"
-#include "plugin/provider/admin/site.h"
 #include "plugin/provider/apply/context.h"
 #include "plugin/provider/client/context.h"
 #include "plugin/provider/context.h"

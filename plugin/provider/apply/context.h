@@ -2,12 +2,12 @@
 #ifndef LS_PROVIDER_APPLY_CONTEXT_H
 #define LS_PROVIDER_APPLY_CONTEXT_H
 
-#include "plugin/provider/apply/hidden_rows.h"
 #include "plugin/provider/apply/snapshots.h"
 #include "plugin/provider/ddl/rules/outcomes.h"
 #include "plugin/provider/order/ballot.h"
-#include "plugin/records/step.h"
 
+#include "plugin/records/step.h"
+#include "wsrep/base/hash.h"
 #include "wsrep/os/thread.h"
 
 #include <stdatomic.h>
@@ -65,6 +65,12 @@ struct ls_apply_groups {
     _Atomic uint64_t applied, members, taken_back;
 };
 
+struct ls_hidden_rows {
+    ls_mutex lock;    /* held while a table is checked */
+    uint64_t *tables; /* the names of those that were; for free() */
+    size_t count;
+};
+
 struct ls_apply_context {
     struct ls_votes votes;
     struct ls_apply_groups groups;
@@ -89,7 +95,7 @@ struct ls_apply_context {
     int64_t started_at; /* the view that admitted this process. Written likewise */
     struct ls_snapshots snapshots;
     struct ls_hidden_rows hidden_rows;
-    /* Since then, a commit has been re-applied that moves InnoDB's position (durability.c); one
+    /* Since then, a commit has been re-applied that moves InnoDB's position (reapply.c); one
      * that also has rows outside InnoDB (other_engines.c). Written in the order of seqnos. */
     bool has_passed_crash, has_passed_other_engines;
     /* As reapply_upto, for the table of a CREATE TABLE ... SELECT, which an SST may also bring

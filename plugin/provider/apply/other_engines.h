@@ -9,6 +9,7 @@
 #include "wsrep/base/error.h"
 #include "wsrep/base/hash.h"
 
+struct ls_hidden_rows;
 struct ls_provider;
 struct ls_remote;
 struct ls_trx;
@@ -56,5 +57,9 @@ struct ls_other_engines ls_other_engines_begin_again(struct ls_piece events);
 struct ls_other_engines ls_other_engines_begin_retry(struct ls_piece events);
 /* Restores slave_exec_mode and frees o->events. Call it after the write-set is applied. */
 void ls_other_engines_end(struct ls_other_engines *o);
+
+/* Checks each table of these events, unless that was done before, and repairs it if it has hidden
+ * rows. Returns when all of them are checked. */
+void ls_hidden_rows_recover(struct ls_hidden_rows *h, struct ls_piece events);
 
 #endif

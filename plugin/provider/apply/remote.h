@@ -20,7 +20,7 @@ struct ls_remote {
     bool after_crash;     /* rows that ls_reapply_covers() */
     bool must_vote;       /* those have failed, and ls_reapply_failed() has asked for a vote */
     struct ls_piece rows; /* its events, while the server applies them */
-    bool needs_sync;      /* they are not safe to apply twice (durability.h) */
+    bool needs_sync;      /* they are not safe to apply twice (reapply.h) */
     bool owes_sync;       /* and the server makes no sync */
     bool repeats_rows;    /* ls_other_engines_may_repeat() */
     struct ls_remote_toi toi;

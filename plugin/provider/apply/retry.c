@@ -5,7 +5,7 @@
 #include "plugin/binlog/ctas.h"
 #include "plugin/provider/apply/cache_space.h"
 #include "plugin/provider/apply/context.h"
-#include "plugin/provider/apply/leftover_table.h"
+#include "plugin/provider/apply/leftovers.h"
 #include "plugin/provider/apply/open_creations.h"
 #include "plugin/provider/apply/other_engines.h"
 #include "plugin/provider/ddl/applier.h"
@@ -19,7 +19,6 @@
 #include "plugin/provider/node/fatal.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/stall.h"
-#include "plugin/provider/node/unrecorded.h"
 #include "plugin/server/constants.h"
 #include "plugin/sql/statement.h"
 

@@ -3,9 +3,8 @@
 #include "plugin/provider/client/commit.h"
 
 #include "plugin/provider/apply/cache_space.h"
-#include "plugin/provider/apply/durability.h"
-#include "plugin/provider/apply/failure_copy.h"
 #include "plugin/provider/apply/group.h"
+#include "plugin/provider/apply/leftovers.h"
 #include "plugin/provider/apply/open_creations.h"
 #include "plugin/provider/apply/progress.h"
 #include "plugin/provider/apply/reapply.h"

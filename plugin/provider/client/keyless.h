@@ -5,7 +5,7 @@
  * that updates or deletes there fails if another stream has written the table. That stream is found
  * in one of three places:
  *
- *   of this node                   the list in order/stream_tables.h
+ *   of this node                   the list in order/streams.h
  *   of another node, applied here  its metadata lock
  *   of another node, in flight     certification, by a key that only such fragments have
  *

@@ -22,7 +22,7 @@
 #include "plugin/provider/node/fatal.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/replica.h"
-#include "plugin/provider/transparent/event_mutex.h"
+#include "plugin/provider/transparent/event_statements.h"
 #include "plugin/records/barrier.h"
 #include "plugin/server/constants.h"
 #include "plugin/sql/command.h"

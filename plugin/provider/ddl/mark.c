@@ -6,7 +6,6 @@
 #include "plugin/provider/node/fatal.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/state.h"
-#include "plugin/provider/node/unrecorded.h"
 
 #include "wsrep/base/logger.h"
 

@@ -11,7 +11,6 @@
 #include "plugin/provider/node/fatal.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/replica.h"
-#include "plugin/provider/node/unrecorded.h"
 #include "plugin/server/constants.h"
 #include "plugin/sql/statement.h"
 

@@ -8,13 +8,11 @@
 #include "plugin/provider/ddl/report.h"
 #include "plugin/provider/ddl/surveys.h"
 #include "plugin/provider/delivery/context.h"
-#include "plugin/provider/delivery/member_events.h"
 #include "plugin/provider/node/fatal.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/outcome.h"
 #include "plugin/provider/node/replica.h"
 #include "plugin/provider/node/state.h"
-#include "plugin/provider/node/unrecorded.h"
 #include "plugin/provider/recv/context.h"
 #include "plugin/provider/recv/stream_views.h"
 #include "plugin/provider/transfer/requests.h"
@@ -23,6 +21,8 @@
 #include "plugin/provider/transparent/sequences.h"
 
 #include "certification/index/index.h"
+#include "gcomm/core/config.h"
+#include "gcomm/core/expected.h"
 #include "sst/state/recovery_marks.h"
 #include "wsrep/base/alloc.h"
 #include "wsrep/base/assert.h"
@@ -30,7 +30,111 @@
 #include "wsrep/base/text.h"
 #include "wsrep/os/file.h"
 
+#include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
+
+/* ---- the timeline ---- */
+
+/* Adds views, changes of state and SSTs to the timeline. The error log has them in Galera's
+ * words. */
+
+static void add_change(char *text, size_t size, const struct ls_member *m, const char *change)
+{
+    size_t used = strlen(text);
+
+    snprintf(text + used, size - used, "; %s %s", m->name, change);
+}
+
+static const char *departure(const struct ls_config *view, const struct ls_member *m)
+{
+    const struct ls_missing *missing = ls_expected_find(view, &m->id);
+
+    switch (missing != NULL ? missing->absence : LS_ABSENCE_NONE) {
+    case LS_ABSENCE_STOPPED:
+        return "left cleanly";
+    case LS_ABSENCE_FAILED:
+        return "crashed or became unreachable";
+    case LS_ABSENCE_EVICTED:
+        return "was evicted";
+    case LS_ABSENCE_OUTAGE:
+        return "has not returned";
+    case LS_ABSENCE_INCONSISTENT:
+        return "left as inconsistent";
+    default:
+        return "left";
+    }
+}
+
+/* Before the view at this log index takes effect. */
+static void note_view(struct ls_provider *p, const struct ls_config *view, uint64_t index)
+{
+    const struct ls_config *before = &p->cluster.config;
+    char changes[2 * LS_TIMELINE_TEXT_SIZE] = "";
+
+    for (uint32_t i = 0; i < before->count; i++) {
+        if (ls_config_find(view, &before->members[i].id) == NULL) {
+            add_change(changes, sizeof(changes), &before->members[i],
+                       departure(view, &before->members[i]));
+        }
+    }
+    enum ls_timeline_level level = changes[0] != '\0' ? LS_TIMELINE_WARNING : LS_TIMELINE_INFO;
+    for (uint32_t i = 0; i < view->count; i++) {
+        if (view->members[i].joined_index == index) {
+            add_change(changes, sizeof(changes), &view->members[i], "joined");
+        }
+    }
+    ls_timeline_add(&p->timeline, "view", level, "The cluster has %u member%s%s", view->count,
+                    view->count == 1 ? "" : "s", changes);
+}
+
+/* The same for a configuration that is no view. */
+static void note_roles(struct ls_provider *p, const struct ls_config *next)
+{
+    for (uint32_t i = 0; i < next->count; i++) {
+        const struct ls_member *m = &next->members[i];
+        const struct ls_member *before = ls_config_find(&p->cluster.config, &m->id);
+
+        if (before != NULL && before->replica != m->replica) {
+            ls_timeline_add(&p->timeline, "state", LS_TIMELINE_INFO, "%s is a %s", m->name,
+                            m->replica ? "replica" : "voter");
+        }
+    }
+}
+
+static void add_transfer(struct ls_provider *p, const struct ls_member *donor,
+                         const struct ls_member_state *s, const struct ls_transfer *t)
+{
+    const struct ls_member *joiner = ls_config_find(&p->cluster.config, &t->joiner);
+    bool begins = s->state == LS_NODE_DONOR && !t->begun;
+    bool failed = !begins && s->seqno < 0;
+
+    if (begins || s->state == LS_NODE_JOINED) {
+        ls_timeline_add(&p->timeline, "transfer", failed ? LS_TIMELINE_WARNING : LS_TIMELINE_INFO,
+                        "SST from %s to %s %s", donor->name,
+                        joiner != NULL ? joiner->name : "a node that has left",
+                        begins   ? "has begun"
+                        : failed ? "has failed"
+                                 : "is complete");
+    }
+}
+
+/* Before the member's new state takes effect. t: its donation, or NULL. `lock` is held. */
+static void note_state(struct ls_provider *p, const struct ls_member *m,
+                       const struct ls_member_state *s, const struct ls_transfer *t)
+{
+    if (t != NULL && !s->desynced) {
+        add_transfer(p, m, s, t);
+    }
+    if (s->state != m->state) {
+        ls_timeline_add(&p->timeline, "state", LS_TIMELINE_INFO, "%s is %s", m->name,
+                        s->state == LS_NODE_DONOR && s->desynced
+                            ? "desynced, or has left flow control"
+                            : ls_node_state_text(s->state));
+    }
+}
+
+/* ---- membership ---- */
 
 static void take_config(struct ls_provider *p, const struct ls_config *c)
 {
@@ -112,9 +216,9 @@ void ls_membership_config(struct ls_provider *p, struct ls_stream_event *ev)
     if (!past) {
         ls_engine_log_gone(&p->cluster.config, ev->config);
         if ((e->flags & LS_EF_SEQNO) != 0) {
-            ls_member_events_view(p, ev->config, e->index);
+            note_view(p, ev->config, e->index);
         } else {
-            ls_member_events_roles(p, ev->config);
+            note_roles(p, ev->config);
             follow_roles(p, e, ev->config);
         }
         take_config(p, ev->config);
@@ -184,7 +288,7 @@ static void log_state(struct ls_provider *p, const struct ls_member *m,
     char text[LS_MEMBER_TEXT_SIZE];
     struct ls_transfer *t = ls_requests_find(p, &s->id);
 
-    ls_member_events_state(p, m, s, t);
+    note_state(p, m, s, t);
     ls_node_member_text(&p->cluster.config, &s->id, text);
     if (s->state == LS_NODE_SYNCED && m->state != LS_NODE_SYNCED) {
         ls_info("Member %s synced with group.", text);

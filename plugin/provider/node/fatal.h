@@ -2,6 +2,8 @@
 #ifndef LS_PROVIDER_NODE_FATAL_H
 #define LS_PROVIDER_NODE_FATAL_H
 
+#include "wsrep/base/error.h"
+
 #include <stdint.h>
 
 struct ls_error;
@@ -49,5 +51,26 @@ void ls_fatal_halt_unapplied(struct ls_provider *p, int64_t seqno, bool is_own);
 void ls_fatal_unable(struct ls_provider *p, int64_t seqno, const char *lack);
 /* Returns the cause and the remedy if the node has left by ls_fatal_unable(), or else NULL. */
 const char *ls_fatal_unable_cause(void);
+
+/* ---- a mark that cannot be written ---- */
+
+/* Waits for a mark that must be on disk before the node's next step, while the server lacks
+ * descriptors or space:
+ *
+ *     while (ls_unrecorded_waits(write_mark(&err), "that something begins", &err)) {
+ *     }
+ *
+ * Nothing that depends on the mark has happened yet, so the node is only stalled. */
+
+/* Returns false for LS_OK, and true after a pause if the write must be repeated. Any other error
+ * than a shortage ends in ls_fatal_unrecorded(), and so does a shutdown meanwhile. */
+bool ls_unrecorded_waits(enum ls_rc rc, const char *what, const struct ls_error *err);
+
+/* Does that for a change of grastate.dat that has returned rc. */
+void ls_unrecorded_await_state(struct ls_provider *p, enum ls_rc rc, const char *what,
+                               struct ls_error *err);
+
+/* Returns true after a pause if the server lacks descriptors, and is not shutting down. */
+bool ls_unrecorded_waits_for_files(enum ls_rc rc, const char *what, const struct ls_error *err);
 
 #endif

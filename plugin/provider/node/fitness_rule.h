@@ -12,7 +12,7 @@
 
 #include "gcomm/core/writer_rule.h"
 #include "gcomm/engine/lag_marks.h"
-#include "plugin/provider/node/phase.h"
+#include "plugin/provider/node/transitions.h"
 
 #include <stdint.h>
 

@@ -20,7 +20,7 @@
  *
  * From init to free:
  *   ls-stall       finds out what a stalled apply order waits for (node/stall.h)
- *   ls-stored      learns how far the database is on disk (recovery/stored.h)
+ *   ls-stored      learns how far the database is on disk (recovery/storage.h)
  *   ls-deadlocks   breaks deadlocks between clients and appliers (client/deadlocks.h)
  *   ls-outsiders   closes connections that cannot replicate, with patches
  *                  (mariadb/server/session/outsiders.h)
@@ -87,10 +87,8 @@
 #include "plugin/provider/mariadb/server/durability/binlog_files.h"
 #include "plugin/provider/mariadb/server/durability/innodb.h"
 #include "plugin/provider/node/fitness_rule.h"
-#include "plugin/provider/node/link.h"
-#include "plugin/provider/node/pause_state.h"
-#include "plugin/provider/node/phase.h"
 #include "plugin/provider/node/timeline.h"
+#include "plugin/provider/node/transitions.h"
 #include "plugin/provider/order/commit_plan.h"
 #include "plugin/provider/order/monitor.h"
 #include "plugin/provider/order/pending.h"
@@ -138,7 +136,7 @@ struct ls_transfer {
     bool begun; /* the donor has reported its state DONOR */
 };
 
-/* The progress of an IST (ist.c). Guarded by `lock`. */
+/* The progress of an IST (state.c). Guarded by `lock`. */
 struct ls_ist {
     bool running;
     bool sst_faster; /* than the IST that is about to begin (rule 45) */
@@ -259,7 +257,7 @@ struct ls_gate {
 #define LS_APPLY_WAIT_SIZE 320
 #define LS_APPLY_ERROR_SIZE 160
 
-/* See recovery/stored.h. */
+/* See recovery/storage.h. */
 struct ls_stored_watch {
     ls_thread thread;
     ls_cond stop;
@@ -307,7 +305,7 @@ struct ls_stall {
     size_t big_count; /* [D] */
 };
 
-/* What ddl/build/builds.h and long_ddl.h tell each other. */
+/* What ddl/build/builds.h and stall.h tell each other. */
 struct ls_alter_news {
     atomic_bool is_in_place; /* a build works in place here, so `percent` is sampled */
     atomic_uint percent;
@@ -316,7 +314,7 @@ struct ls_alter_news {
     char reason[LS_SUMMARY_SIZE];
 };
 
-/* See long_ddl.h. Guarded by `lock`; the thread of stall.h writes it. */
+/* See stall.h. Guarded by `lock`; the thread of stall.h writes it. */
 struct ls_long_ddl {
     int64_t seqno; /* 0: there is none */
     int64_t since_us;

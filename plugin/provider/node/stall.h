@@ -25,4 +25,11 @@ void ls_stall_note_queued(struct ls_provider *p, int64_t seqno, uint64_t size);
 /* How many big ones lie in this range, up to LS_FITNESS_BIG_MAX. */
 uint32_t ls_stall_count_big(struct ls_provider *p, int64_t after, int64_t upto);
 
+/* ---- long DDL ---- */
+
+/* Reports a TOI statement that has run for some seconds. All later commits wait for it, on every
+ * node. Only its keywords and its table are shown: its text may hold a password. */
+
+#define LS_LONG_DDL_ADVICE "For a large table that is not built ahead, try lockstepctl alter"
+
 #endif

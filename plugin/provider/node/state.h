@@ -4,7 +4,11 @@
 
 #include "plugin/provider/node/node.h"
 
+#include "sst/transport/meter.h"
+
 #include <stdint.h>
+
+struct ls_provider;
 
 /* Moves the state as the event demands, and logs that. False: it stays. `lock` is held. */
 bool ls_state_shift(struct ls_provider *p, enum ls_phase_event event);
@@ -22,5 +26,15 @@ void ls_state_check_sync(struct ls_provider *p);
 void ls_state_hold_sync_while(bool (*is_held)(void));
 /* Recomputes the flow control limit from options, members and state. */
 void ls_state_update_flow(struct ls_provider *p);
+
+/* ---- the progress of an IST ---- */
+
+/* Logs the progress of an IST. */
+
+void ls_ist_begin(struct ls_provider *p, int64_t position, int64_t last);
+/* The progress; its phase is LS_METER_OFF if no IST is in flight. */
+void ls_ist_get(struct ls_provider *p, struct ls_meter *out);
+/* About once a second. */
+void ls_ist_log_progress(struct ls_provider *p);
 
 #endif

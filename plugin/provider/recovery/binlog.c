@@ -21,8 +21,7 @@
 #include "plugin/provider/node/commit_settings.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/recovery/binlog_report.h"
-#include "plugin/provider/recovery/binlog_unsynced.h"
-#include "plugin/provider/transparent/event_records.h"
+#include "plugin/provider/transparent/event_statements.h"
 #include "plugin/server/constants.h"
 
 #include "plugin/binlog/ctas.h"

@@ -48,7 +48,7 @@ void ls_node_binlog_view_end(struct ls_provider *p, int64_t seqno);
 /* Brings InnoDB's disk up to the binary log, so that the two agree in a copy of a paused node. */
 void ls_node_binlog_sync(struct ls_provider *p);
 /* Moves the mark after a rotation that no commit has followed, and drives binlog_report.h and
- * binlog_unsynced.h. Call it about once a second. It can wait for the disk. */
+ * binlog_report.h. Call it about once a second. It can wait for the disk. */
 void ls_node_binlog_watch(struct ls_provider *p);
 /* The node has disconnected, and applies nothing more. */
 void ls_node_binlog_close(struct ls_provider *p);

@@ -22,4 +22,13 @@ void ls_node_storage_sync(struct ls_provider *p);
 /* The same, with cluster.managed (rule 59). */
 void ls_node_storage_sync_for_manager(struct ls_provider *p);
 
+/* ---- how far the database is on disk ---- */
+
+/* A thread that learns how far the database is on disk, and reports that to the replication engine,
+ * which purges its log by it (rule 20). Asking InnoDB can wait for the database's disk, which no
+ * other thread of the provider may. */
+
+void ls_stored_start(struct ls_provider *p);
+void ls_stored_stop(struct ls_provider *p);
+
 #endif

@@ -5,7 +5,6 @@
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/restore/applier.h"
 #include "plugin/provider/restore/context.h"
-#include "plugin/provider/restore/view.h"
 #include "plugin/records/feed.h"
 
 #include "wsrep/os/clock.h"

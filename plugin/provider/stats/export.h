@@ -34,7 +34,7 @@ typedef int (*lockstep_status_fn)(struct lockstep_status *out);
 typedef int (*lockstep_variables_fn)(void (*fn)(void *ctx, const char *name, const char *value),
                                      void *ctx);
 
-/* The provider looks this symbol up in the plugin (early_health.h). options: the server's,
+/* The provider looks this symbol up in the plugin (socket.c). options: the server's,
  * as from ls_script_options_of_server(); NULL ends that endpoint, if it still runs. */
 #define LOCKSTEP_EARLY_HEALTH_SYMBOL "lockstep_early_health_v1"
 typedef void (*lockstep_early_health_fn)(const char *options);
@@ -45,8 +45,8 @@ enum lockstep_rows {
     LOCKSTEP_ROWS_CONFLICTS = 2,     /* without key values */
     LOCKSTEP_ROWS_CONFLICT_KEYS = 3, /* the same with them, for a reader with the privilege */
     LOCKSTEP_ROWS_EVENTS = 4,
-    LOCKSTEP_ROWS_ACTIVITY = 5, /* commit_steps.h and metadata_waits.h; it takes half a second */
-    LOCKSTEP_ROWS_LOG = 6,      /* recent_log.h */
+    LOCKSTEP_ROWS_ACTIVITY = 5, /* commit steps and lock waits; it takes half a second */
+    LOCKSTEP_ROWS_LOG = 6,      /* events.h */
 };
 #define LOCKSTEP_ROWS_MAX 100 /* of one list */
 

@@ -5,11 +5,12 @@
 
 #include "plugin/provider/mariadb/server/abi/symbols.h"
 #include "plugin/provider/mariadb/server/durability/recover.h"
-#include "plugin/provider/stats/activity.h"
-#include "plugin/provider/stats/early_health.h"
+#include "plugin/provider/mariadb/server/startup/script_options.h"
+#include "plugin/provider/node/inspection.h"
 #include "plugin/provider/stats/export.h"
-#include "plugin/records/activity.h"
+#include "plugin/provider/stats/rows.h"
 
+#include "plugin/records/activity.h"
 #include "plugin/records/job.h"
 #include "wsrep/base/alloc.h"
 #include "wsrep/base/logger.h"
@@ -21,6 +22,8 @@
 #include "wsrep/os/thread.h"
 #include "wsrep/os/unix_socket.h"
 
+#include <dlfcn.h>
+#include <limits.h>
 #include <stdatomic.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -40,6 +43,135 @@ struct server {
     int fd; /* the thread replaces it under the lock */
     ls_mutex lock;
 };
+
+/* ---- the activity socket ---- */
+
+/* Writes the answer of the activity socket (plugin/records/activity.h). */
+
+struct result {
+    const char *columns;
+    json_t *rows;
+};
+
+static void add_result_row(void *ctx, const struct ls_own_row *row)
+{
+    const struct result *r = ctx;
+    const char *column = r->columns;
+    json_t *object = json_object();
+
+    for (size_t i = 0; i < row->count && *column != '\0'; i++) {
+        const size_t len = strcspn(column, " ");
+        char name[32];
+
+        snprintf(name, sizeof(name), "%.*s", (int)len, column);
+        ls_rows_set_text(object, name, row->values[i] != NULL ? row->values[i] : "");
+        column += len + (column[len] == ' ');
+    }
+    json_array_append_new(r->rows, object);
+}
+
+static void add_list_row(void *list, const char *name, const char *value)
+{
+    json_array_append_new(list, json_loads(value, 0, NULL));
+}
+
+static void add_list(json_t *answer, const char *name, enum lockstep_rows which)
+{
+    json_t *list = json_array();
+
+    (void)lockstep_rows_v1(which, add_list_row, list);
+    json_object_set_new(answer, name, list);
+}
+
+static void inspect(void *answer, struct ls_own_session *s)
+{
+#define ROW(name, columns, query) {name, columns, query},
+    static const struct {
+        const char *name, *columns, *text;
+    } queries[] = {LS_ACTIVITY_QUERIES(ROW)};
+
+    add_list(answer, "activity", LOCKSTEP_ROWS_ACTIVITY);
+    for (size_t i = 0; i < sizeof(queries) / sizeof(queries[0]); i++) {
+        struct result r = {queries[i].columns, json_array()};
+
+        if (ls_own_session_query(s, queries[i].text, add_result_row, &r) == 0) {
+            json_object_set(answer, queries[i].name, r.rows);
+        }
+        json_decref(r.rows);
+    }
+}
+
+/* It takes half a second, and waits for InnoDB. This thread has no connection. */
+static void write_activity(FILE *out)
+{
+    json_t *answer = json_object();
+
+    ls_inspection_run(inspect, answer);
+    add_list(answer, "log", LOCKSTEP_ROWS_LOG);
+    (void)json_dumpf(answer, out, JSON_COMPACT | JSON_ENSURE_ASCII);
+    json_decref(answer);
+}
+
+/* ---- the health endpoint during the start ---- */
+
+/* Lets the status plugin serve its health endpoint while the server starts. The server loads
+ * plugins only once it has quorum and its data, which is when the page is needed least.
+ *
+ * The plugin reads its own options, and ends this endpoint when the server
+ * initializes it. */
+
+static bool tried;
+static void *plugin;
+static lockstep_early_health_fn serve_health;
+
+/* Without patches the plugin directory is known only if an option names it. */
+static void *load_plugin(void)
+{
+    static const char *const usual[] = {"/usr/lib/mysql/plugin", "/usr/lib64/mariadb/plugin",
+                                        "/usr/lib64/mysql/plugin"};
+    const char *dir = ls_symbols.plugin_dir;
+    const size_t count = dir != NULL ? 1 : sizeof(usual) / sizeof(usual[0]);
+    char path[PATH_MAX];
+    void *found = NULL;
+
+    for (size_t i = 0; i < count && found == NULL; i++) {
+        snprintf(path, sizeof(path), "%s/lockstep_status.so", dir != NULL ? dir : usual[i]);
+        found = dlopen(path, RTLD_NOW);
+    }
+    return found;
+}
+
+static void begin(void)
+{
+    char *options = ls_script_options_of_server();
+
+    if (options != NULL && strstr(options, "lockstep-health-port=") != NULL) {
+        plugin = load_plugin();
+    }
+    void *symbol = plugin != NULL ? dlsym(plugin, LOCKSTEP_EARLY_HEALTH_SYMBOL) : NULL;
+    memcpy(&serve_health, &symbol, sizeof(symbol));
+    if (serve_health != NULL) {
+        serve_health(options);
+    }
+    free(options);
+}
+
+/* Call it now and then from one thread, and with false before the provider is unloaded. */
+static void follow_early_health(bool starting)
+{
+    if (starting && !tried) {
+        tried = true;
+        begin();
+    } else if (!starting && plugin != NULL) {
+        if (serve_health != NULL) {
+            serve_health(NULL);
+        }
+        dlclose(plugin);
+        plugin = NULL;
+    }
+}
+
+/* ---- the sockets ---- */
 
 static void put(FILE *out, const char *prefix, const char *name, const char *value)
 {
@@ -91,7 +223,7 @@ static void write_status(FILE *out)
 
 /* The server loads one provider at a time. */
 static struct server status_server = {.write = write_status, .lock = LS_MUTEX_STATIC},
-                     activity_server = {.write = ls_activity_write, .lock = LS_MUTEX_STATIC},
+                     activity_server = {.write = write_activity, .lock = LS_MUTEX_STATIC},
                      job_server = {.lock = LS_MUTEX_STATIC};
 
 static void take_job(int connection)
@@ -156,10 +288,10 @@ static void *serve_status(void *arg)
     while (!atomic_load(&s->stopping)) {
         serve_once(s);
         if (ls_clock_us() - begun_us >= SLOW_START_US) {
-            ls_early_health_follow(ls_recover_server_is_starting());
+            follow_early_health(ls_recover_server_is_starting());
         }
     }
-    ls_early_health_follow(false);
+    follow_early_health(false);
     return NULL;
 }
 

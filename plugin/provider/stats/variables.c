@@ -2,14 +2,18 @@
 #include "plugin/provider/stats/variables.h"
 
 #include "plugin/provider/apply/context.h"
+#include "plugin/provider/client/conflicts.h"
 #include "plugin/provider/client/context.h"
 #include "plugin/provider/client/converted_writes.h"
+#include "plugin/provider/ddl/build/builds.h"
 #include "plugin/provider/ddl/compare.h"
 #include "plugin/provider/mariadb/hooks/generated_ids.h"
 #include "plugin/provider/mariadb/server/abi/services.h"
 #include "plugin/provider/mariadb/server/schema/foreign_keys.h"
 #include "plugin/provider/mariadb/server/session/connections.h"
 #include "plugin/provider/mariadb/server/session/session.h"
+#include "plugin/provider/node/commit_wait.h"
+#include "plugin/provider/node/node.h"
 #include "plugin/provider/node/proxy_clients.h"
 #include "plugin/provider/node/restrictions.h"
 #include "plugin/provider/node/shared_settings.h"
@@ -17,28 +21,304 @@
 #include "plugin/provider/recovery/fulltext.h"
 #include "plugin/provider/recovery/storage.h"
 #include "plugin/provider/recv/context.h"
-#include "plugin/provider/stats/builds.h"
 #include "plugin/provider/stats/events.h"
-#include "plugin/provider/stats/inputs.h"
-#include "plugin/provider/stats/json_values.h"
+#include "plugin/provider/stats/members.h"
 #include "plugin/provider/stats/proxy_checks.h"
+#include "plugin/provider/stats/rows.h"
 #include "plugin/provider/stats/transfer.h"
 #include "plugin/provider/transfer/watch.h"
 #include "plugin/provider/transparent/engine_choice.h"
-#include "plugin/records/patching.h"
 
+#include "plugin/records/patching.h"
 #include "wsrep/base/assert.h"
+#include "wsrep/base/text.h"
 #include "wsrep/os/clock.h"
 #include "wsrep/os/file.h"
 
 #include <inttypes.h>
+#include <jansson.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
+/* ---- the inputs ---- */
+
+/* The state of the node from which the values are made. Values that must agree with each other are
+ * read together. */
+
+struct inputs_log {
+    bool is_read;
+    int64_t first_seqno; /* -1: there is no log */
+    struct ls_log_stats stats;
+};
+
+struct inputs_list {
+    json_t *first; /* as many as a variable holds */
+    size_t count;  /* all */
+};
+
+struct inputs_differences {
+    struct inputs_list list;
+    int64_t compared; /* the list has the results up to this seqno */
+};
+
+struct inputs_wait {
+    bool is_read;
+    char text[LS_COMMIT_WAIT_SIZE];
+    unsigned long blocker; /* the connection that the text names, or 0 */
+};
+
+struct inputs {
+    struct ls_provider *p;
+    const struct ls_members *all;
+
+    /* Copied under the provider's `lock`. */
+    const char *log_sync, *ack_level, *read_mode;
+    bool left_flow, apply_stalled;
+    bool may_write;            /* it has been Synced in the present component */
+    struct ls_fitness fitness; /* zero until the node has joined */
+    char apply_wait[LS_APPLY_WAIT_SIZE];
+    char cluster_address[sizeof(((struct ls_provider *)NULL)->cluster.address)];
+    char fenced_by[sizeof(((struct ls_provider *)NULL)->cluster.fenced_by)];
+
+    /* Read at the first call of their functions below. */
+    struct inputs_log log;
+    struct inputs_differences differences;
+    struct inputs_list discarded;
+    struct inputs_wait commit_wait;
+};
+
+/* Fills in *in, which refers to `all` until inputs_end() frees its lists. */
+static void inputs_begin(struct inputs *in, struct ls_provider *p, const struct ls_members *all)
+{
+    *in = (struct inputs){.p = p, .all = all};
+    ls_mutex_lock(&p->lock);
+    in->log_sync = p->settings.log_sync_majority ? "majority" : "none";
+    in->ack_level = p->settings.ack_all ? "all" : p->settings.ack_applied ? "applied" : "majority";
+    in->read_mode = p->settings.read_auto ? "auto" : p->settings.read_lease ? "lease" : "quorum";
+    in->left_flow = p->state.left_flow;
+    in->apply_stalled = p->stall.stalled;
+    in->may_write = p->stall.fitness.may_write && p->stall.component == p->cluster.components;
+    if (atomic_load(&p->state.phase) >= LS_PHASE_JOINED) {
+        in->fitness = p->stall.fitness;
+    }
+    ls_text_copy(in->apply_wait, sizeof(in->apply_wait), p->stall.text);
+    ls_text_copy(in->cluster_address, sizeof(in->cluster_address), p->cluster.address);
+    ls_text_copy(in->fenced_by, sizeof(in->fenced_by), p->cluster.fenced_by);
+    ls_mutex_unlock(&p->lock);
+}
+
+static void inputs_end(struct inputs *in)
+{
+    json_decref(in->differences.list.first);
+    json_decref(in->discarded.first);
+}
+
+static const struct inputs_log *inputs_log(struct inputs *in)
+{
+    if (in->log.is_read) {
+        return &in->log;
+    }
+    struct ls_engine *e = ls_node_use_engine(in->p);
+
+    in->log = (struct inputs_log){.is_read = true, .first_seqno = -1};
+    if (e != NULL) {
+        in->log.first_seqno = ls_log_first_seqno(ls_engine_log(e));
+        ls_log_get_stats(ls_engine_log(e), &in->log.stats);
+        ls_node_drop_engine(in->p);
+    }
+    return &in->log;
+}
+
+static const struct inputs_differences *inputs_differences(struct inputs *in)
+{
+    struct inputs_differences *d = &in->differences;
+
+    if (d->list.first == NULL) {
+        d->compared = ls_compare_upto(in->p); /* first, so that the list has its results */
+        d->list.first = ls_event_ddl_differences(in->p, &d->list.count);
+    }
+    return d;
+}
+
+static const struct inputs_list *inputs_discarded(struct inputs *in)
+{
+    if (in->discarded.first == NULL) {
+        in->discarded.first = ls_event_discarded(in->p, &in->discarded.count);
+    }
+    return &in->discarded;
+}
+
+static const struct inputs_wait *inputs_commit_wait(struct inputs *in)
+{
+    if (!in->commit_wait.is_read) {
+        in->commit_wait.blocker = ls_commit_wait_describe(&in->fitness, in->commit_wait.text);
+        in->commit_wait.is_read = true;
+    }
+    return &in->commit_wait;
+}
+
+/* ---- values that are JSON ---- */
+
+/* Builds the values of the status variables that are JSON and belong to no other file. Each
+ * function returns a new reference to the value of the variable that it is named after. */
+
+static json_t *member_table_json(const struct ls_members *all)
+{
+    const struct ls_config *c = &all->config;
+    const struct ls_engine_stats *s = &all->stats;
+    int64_t ordered = all->ordered;
+    json_t *list = json_array();
+
+    for (uint32_t i = 0; i < c->count; i++) {
+        const struct ls_member *m = &c->members[i];
+        json_t *o = json_object();
+        json_object_set_new(o, "name", ls_rows_string(m->name));
+        json_object_set_new(o, "state", json_integer(m->state));
+        json_object_set_new(o, "votes", json_integer(m->role == LS_MEMBER_VOTER));
+        json_object_set_new(o, "no_data", json_integer(m->no_data));
+        if (m->replica) {
+            json_object_set_new(o, "replica", json_integer(1));
+        }
+        if (ls_members_is_stale(all, m)) {
+            json_object_set_new(o, "stale", json_integer(1));
+        }
+        for (uint32_t k = 0; k < s->applied_count; k++) {
+            if (ls_uuid_equal(&s->applied[k].id, &m->id) && ordered >= s->applied[k].seqno) {
+                json_object_set_new(o, "lag", json_integer(ordered - s->applied[k].seqno));
+            }
+        }
+        json_array_append_new(list, o);
+    }
+    return list;
+}
+
+static void add_count(void *ctx, const char *name, uint64_t n)
+{
+    json_object_set_new(ctx, name, json_integer((json_int_t)n));
+}
+
+static json_t *conflict_table_json(struct ls_provider *p)
+{
+    json_t *o = json_object();
+
+    ls_conflicts_each(&p->client->conflicts, add_count, o);
+    return o;
+}
+
+static json_t *flow_control_table_json(const struct ls_engine_stats *s)
+{
+    json_t *o = json_object();
+
+    for (uint32_t i = 0; i < s->culprit_count; i++) {
+        json_t *name = ls_rows_string(s->culprits[i].name);
+        json_object_set_new(o, json_string_value(name), json_real((double)s->culprits[i].ns / 1e9));
+        json_decref(name);
+    }
+    return o;
+}
+
+static json_t *commit_histogram_json(const struct ls_engine_stats *s)
+{
+    json_t *buckets = json_array();
+
+    for (size_t i = 0; i < LS_LATENCY_BUCKETS; i++) {
+        json_array_append_new(buckets, json_pack("[f,I]", ls_engine_latency_bounds[i],
+                                                 (json_int_t)s->latency_buckets[i]));
+    }
+    return json_pack("{s:o,s:I,s:f}", "buckets", buckets, "over",
+                     (json_int_t)s->latency_buckets[LS_LATENCY_BUCKETS], "sum", s->latency_sum_s);
+}
+
+/* Returns where the write-set log ends, by which lockstepctl recover ranks the survivors. */
+static json_t *log_position_json(struct ls_provider *p)
+{
+    struct ls_engine *e = ls_node_use_engine(p);
+    struct ls_log_pos last = {};
+
+    if (e != NULL) {
+        last = ls_log_last(ls_engine_log(e));
+        ls_node_drop_engine(p);
+    }
+    ls_mutex_lock(&p->lock);
+    struct ls_uuid group = p->cluster.config.group;
+    uint64_t epoch = p->cluster.config.epoch;
+    ls_mutex_unlock(&p->lock);
+    return last.index == 0 || ls_uuid_is_zero(&group)
+               ? json_null()
+               : json_pack("{s:s,s:I,s:I,s:I,s:I}", "uuid", LS_UUID_STR(&group), "seqno",
+                           (json_int_t)last.seqno, "epoch", (json_int_t)epoch, "term",
+                           (json_int_t)last.term, "index", (json_int_t)last.index);
+}
+
+/* ---- builds ---- */
+
+/* Renders ddl/build/builds.h as JSON, for lockstep_ddl_builds. */
+
+#define VALUE_MOST 2000 /* bytes; the server cuts a longer one */
+
+static json_t *progress_of(const struct ls_member *m, const struct ls_builder_seen *seen)
+{
+    static const char *const states[LS_PARTS] = {"queued", "building", "ready", "finishing",
+                                                 "later",  "failed",   "later"};
+    const struct ls_build_progress at =
+        seen != NULL ? seen->progress : (struct ls_build_progress){};
+    json_t *o = json_object();
+
+    ls_rows_set_text(o, "node", m->name);
+    ls_rows_set_text(o, "state", states[at.part]);
+    if (at.part == LS_PART_WORKING) {
+        ls_rows_set_number(o, at.rows > 0 ? "rows" : "percent",
+                           at.rows > 0 ? (int64_t)at.rows : at.percent);
+    }
+    return o;
+}
+
+static json_t *describe(const struct ls_build *b, const struct ls_config *members)
+{
+    const struct ls_member *origin = ls_config_find(members, &b->origin);
+    json_t *o = json_object(), *nodes = json_array();
+    char table[sizeof(b->name)];
+
+    snprintf(table, sizeof(table), "%s.%s", b->name.db, b->name.table);
+    ls_rows_set_number(o, "seqno", b->seqno);
+    ls_rows_set_text(o, "statement", b->statement);
+    ls_rows_set_text(o, "table", table);
+    ls_rows_set_text(o, "node", origin != NULL ? origin->name : "");
+    ls_rows_set_number(o, "seconds", (ls_clock_us() - b->begun_us) / 1000000);
+    json_object_set_new(o, "writers_wait", json_boolean(b->locks & LS_BUILD_LOCKS_TABLE));
+    for (const struct ls_member *m = members->members; m < members->members + members->count; m++) {
+        if (!m->no_data && json_dumpb(nodes, NULL, 0, JSON_COMPACT) < VALUE_MOST / 2) {
+            json_array_append_new(nodes, progress_of(m, ls_builders_find(&b->builders, m)));
+        }
+    }
+    json_object_set_new(o, "nodes", nodes);
+    return o;
+}
+
+/* Returns a new array with the newest builds, as many as a status variable holds. */
+static json_t *builds_json(struct ls_provider *p)
+{
+    json_t *all = json_array();
+
+    ls_mutex_lock(&p->lock);
+    for (const struct ls_build *b = p->apply->builds->first; b != NULL; b = b->next) {
+        if (!ls_builds_is_over(p, b)) {
+            json_array_append_new(all, describe(b, &p->cluster.config));
+        }
+    }
+    ls_mutex_unlock(&p->lock);
+    while (json_dumpb(all, NULL, 0, JSON_COMPACT) > VALUE_MOST) {
+        json_array_remove(all, json_array_size(all) - 1);
+    }
+    return all;
+}
+
+/* ---- the values ---- */
+
 /* Each row has a name, a function below that writes the value, and that function's argument, in
- * which in is the struct ls_inputs. export.c passes the table on in parts. */
+ * which in is the struct inputs. export.c passes the table on in parts. */
 #define VARIABLES(X)                                                                               \
     X(version, put_text, LS_VERSION)                                                               \
     X(log_sync, put_text, in->log_sync)                                                            \
@@ -63,14 +343,14 @@
     X(writer, put_flag, is_writer(in))                                                             \
     X(apply_wait, put_text, in->apply_wait)                                                        \
     X(apply_stalled, put_flag, in->apply_stalled)                                                  \
-    X(log_first_seqno, put_number, ls_inputs_log(in)->first_seqno)                                 \
-    X(log_bytes, put_count, ls_inputs_log(in)->stats.bytes)                                        \
+    X(log_first_seqno, put_number, inputs_log(in)->first_seqno)                                    \
+    X(log_bytes, put_count, inputs_log(in)->stats.bytes)                                           \
     X(certificate_days, put_certificate_days, in->p)                                               \
     X(ordered_seqno, put_number, in->all->ordered)                                                 \
-    X(member_table, put_json, ls_json_values_member_table(in->all))                                \
-    X(conflict_table, put_json, ls_json_values_conflict_table(in->p))                              \
-    X(flow_control_table, put_json, ls_json_values_flow_control_table(&in->all->stats))            \
-    X(commit_histogram, put_json, ls_json_values_commit_histogram(&in->all->stats))                \
+    X(member_table, put_json, member_table_json(in->all))                                          \
+    X(conflict_table, put_json, conflict_table_json(in->p))                                        \
+    X(flow_control_table, put_json, flow_control_table_json(&in->all->stats))                      \
+    X(commit_histogram, put_json, commit_histogram_json(&in->all->stats))                          \
     X(transfer_table, put_json, ls_transfer_table(in->p))                                          \
     X(format, put_count, in->all->config.format)                                                   \
     X(format_supported, put_count, LS_RECORD_FORMAT)                                               \
@@ -87,20 +367,20 @@
     X(data_disk_free_bytes, put_free_bytes, in->p->server.data_dir)                                \
     X(transfer, put_transfer, in->p)                                                               \
     X(long_ddl, put_json_or_null, ls_event_long_ddl(in->p))                                        \
-    X(ddl_builds, put_json, ls_stats_builds(in->p))                                                \
+    X(ddl_builds, put_json, builds_json(in->p))                                                    \
     X(ddl_mismatches, put_json, ls_event_ddl_mismatches(in->p))                                    \
-    X(ddl_differences, put_json, json_incref(ls_inputs_differences(in)->list.first))               \
-    X(ddl_difference_count, put_count, ls_inputs_differences(in)->list.count)                      \
-    X(ddl_compared, put_number, ls_inputs_differences(in)->compared)                               \
+    X(ddl_differences, put_json, json_incref(inputs_differences(in)->list.first))                  \
+    X(ddl_difference_count, put_count, inputs_differences(in)->list.count)                         \
+    X(ddl_compared, put_number, inputs_differences(in)->compared)                                  \
     X(may_differ, put_flag, may_differ(in->p))                                                     \
     X(last_event, put_number, ls_timeline_last_id(&in->p->timeline))                               \
-    X(log_position, put_json, ls_json_values_log_position(in->p))                                  \
+    X(log_position, put_json, log_position_json(in->p))                                            \
     X(ist_window_seconds, put_count, in->all->stats.ist_window_seconds)                            \
     X(log_seconds, put_count, in->all->stats.log_seconds)                                          \
     X(log_limit_bytes, put_count, in->all->stats.log_limit_bytes)                                  \
     X(log_sized_by, put_text,                                                                      \
       in->p->settings.gcache_size_given ? "gcache.size" : "log.disk_share")                        \
-    X(log_encrypted, put_flag, ls_inputs_log(in)->stats.encrypted)                                 \
+    X(log_encrypted, put_flag, inputs_log(in)->stats.encrypted)                                    \
     X(log_keys, put_log_keys, in->p)                                                               \
     X(server_missing, put_text, in->p->compat.missing)                                             \
     X(server_build, put_text, in->p->compat.build)                                                 \
@@ -135,8 +415,8 @@
     X(apply_large, put_flag, in->fitness.large)                                                    \
     X(was_synced, put_flag, in->fitness.may_write)                                                 \
     X(commits_stalled, put_flag, in->fitness.commits_stalled)                                      \
-    X(commit_wait, put_text, ls_inputs_commit_wait(in)->text)                                      \
-    X(commit_blocker, put_unless_zero, (int64_t)ls_inputs_commit_wait(in)->blocker)                \
+    X(commit_wait, put_text, inputs_commit_wait(in)->text)                                         \
+    X(commit_blocker, put_unless_zero, (int64_t)inputs_commit_wait(in)->blocker)                   \
     X(write_obstacle, put_text, ls_restrictions_write_obstacle(in->p))                             \
     X(server_needs, put_text, ls_restrictions_missing_setting())                                   \
     X(refused_full, put_flag, ls_connections_refused().full)                                       \
@@ -152,8 +432,8 @@
     X(other_engines, put_text, ls_engine_policy_name(ls_engine_choice()))                          \
     X(settings, put_json, ls_shared_settings_status())                                             \
     X(converted_rollbacks, put_count, ls_converted_writes_rollbacks())                             \
-    X(discarded_commits, put_json, json_incref(ls_inputs_discarded(in)->first))                    \
-    X(discarded_count, put_count, ls_inputs_discarded(in)->count)                                  \
+    X(discarded_commits, put_json, json_incref(inputs_discarded(in)->first))                       \
+    X(discarded_count, put_count, inputs_discarded(in)->count)                                     \
     X(server_mode, put_text, ls_patching_mode(in->p->compat.patches))                              \
     X(server_omitted, put_text, in->p->compat.omitted)                                             \
     X(server_series_tested, put_flag, in->p->compat.oldest != 0)                                   \
@@ -270,7 +550,7 @@ static const char *writer_name(const struct ls_members *all)
     return all->stats.primary ? all->stats.writer.name : "";
 }
 
-static bool is_writer(const struct ls_inputs *in)
+static bool is_writer(const struct inputs *in)
 {
     return in->all->stats.primary && ls_clock_us() <= in->all->stats.writer_until_us &&
            in->may_write;
@@ -387,7 +667,7 @@ static void put_writer_reason(struct value *v, const struct ls_engine_stats *s)
 /* ---- reading the table ---- */
 
 #define DEFINE_WRITE(name, put_value, argument)                                                    \
-    static void write_##name(struct value *v, [[maybe_unused]] struct ls_inputs *in)               \
+    static void write_##name(struct value *v, [[maybe_unused]] struct inputs *in)                  \
     {                                                                                              \
         put_value(v, argument);                                                                    \
     }
@@ -396,14 +676,14 @@ VARIABLES(DEFINE_WRITE)
 #define ROW(name, put_value, argument) {#name, write_##name},
 static const struct variable {
     const char *name;
-    void (*write)(struct value *v, struct ls_inputs *in);
+    void (*write)(struct value *v, struct inputs *in);
 } variables[] = {VARIABLES(ROW)};
 
 #define COUNT (sizeof(variables) / sizeof(variables[0]))
 
 /* Too large for the stack of a server's thread. */
 struct pass {
-    struct ls_inputs inputs;
+    struct inputs inputs;
     struct value value;
 };
 
@@ -412,7 +692,7 @@ static struct pass *begin_pass(struct ls_provider *p, const struct ls_members *a
     struct pass *pass = malloc(sizeof(*pass));
 
     if (pass != NULL) {
-        ls_inputs_begin(&pass->inputs, p, all);
+        inputs_begin(&pass->inputs, p, all);
     }
     return pass;
 }
@@ -428,7 +708,7 @@ static void show(struct pass *pass, const struct variable *var, ls_variable_fn *
 static void end_pass(struct pass *pass)
 {
     if (pass != NULL) {
-        ls_inputs_end(&pass->inputs);
+        inputs_end(&pass->inputs);
     }
     free(pass);
 }

@@ -61,7 +61,7 @@ struct ls_failed_donors {
     size_t count;
 };
 
-/* See ist_sender.h. Guarded by `lock`. */
+/* See watch.h. Guarded by `lock`. */
 struct ls_ist_sent {
     struct ls_uuid id;
     uint64_t incarnation;

@@ -30,4 +30,11 @@ void ls_watch_reported(void *ctx, const struct ls_uuid *peer, uint64_t bytes);
 /* This node's SST or IST; its phase is LS_METER_OFF if there is none. */
 void ls_watch_get(struct ls_provider *p, struct ls_meter *out);
 
+/* ---- the ISTs of other nodes ---- */
+
+/* Logs the progress of other nodes' ISTs on the leader, whose log serves them. */
+
+/* On the replication engine's thread. */
+void ls_ist_sender_once_a_second(struct ls_provider *p);
+
 #endif

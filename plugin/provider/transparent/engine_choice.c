@@ -3,8 +3,8 @@
 
 #include "plugin/provider/mariadb/hooks/local_writes.h"
 #include "plugin/provider/mariadb/server/transparent/transparent.h"
+#include "plugin/provider/node/fatal.h"
 #include "plugin/provider/node/node.h"
-#include "plugin/provider/node/unrecorded.h"
 
 #include "sst/state/recovery_marks.h"
 #include "wsrep/base/logger.h"

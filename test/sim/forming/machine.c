@@ -1,4 +1,4 @@
-/* A node of ls-forming. Mirrors gcomm/engine/forming.c, plugin/provider/expect.c and the
+/* A node of ls-forming. Mirrors gcomm/engine/forming.c, plugin/provider/connect.c and the
  * container's entrypoint, and has the oracles `second` and `kept`. */
 #include "test/sim/forming/model.h"
 

@@ -1,7 +1,5 @@
 /* The provider's state machines: every state under every event, and the paths that matter. */
-#include "plugin/provider/node/link.h"
-#include "plugin/provider/node/pause_state.h"
-#include "plugin/provider/node/phase.h"
+#include "plugin/provider/node/transitions.h"
 #include "plugin/provider/transfer/sst_state.h"
 
 #include <setjmp.h>

@@ -15,7 +15,7 @@
 #include "plugin/provider/mariadb/server/transparent/transparent.h"
 #include "plugin/provider/node/abilities.h"
 #include "plugin/provider/transparent/engine_choice.h"
-#include "plugin/provider/transparent/event_mutex.h"
+#include "plugin/provider/transparent/event_statements.h"
 #include "plugin/sql/clauses.h"
 #include "plugin/sql/engines.h"
 

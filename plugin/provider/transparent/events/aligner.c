@@ -10,7 +10,7 @@
 #include "plugin/provider/mariadb/server/transparent/transparent.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/state.h"
-#include "plugin/provider/transparent/event_mutex.h"
+#include "plugin/provider/transparent/event_statements.h"
 #include "plugin/provider/transparent/events/share.h"
 #include "plugin/provider/transparent/id_steps.h"
 

@@ -1,7 +1,7 @@
 /* Decides what a node does with an event, for rule 68 (scheduled events). Pure functions. Times are
  * seconds since 1970.
  *
- *   shared      The cluster's table (table.h) has a row for the event.
+ *   shared      The cluster's table (share.h) has a row for the event.
  *   occurrence  One run of an event, named by its scheduled time.
  *   claim       A committed change of that row, which lets one worker run one occurrence.
  *   align       To give the event in this node's mysql.event the status that its row has. */
