@@ -33,7 +33,7 @@
 #include "plugin/provider/mariadb/server/schema/foreign_keys.h"
 #include "plugin/provider/mariadb/server/session/outsiders.h"
 #include "plugin/provider/mariadb/server/session/session.h"
-#include "plugin/provider/mariadb/server/startup/client_tls.h"
+#include "plugin/provider/mariadb/server/startup/adjustments.h"
 #include "plugin/provider/mariadb/server/startup/local_settings.h"
 #include "plugin/provider/mariadb/server/transparent/id_step.h"
 #include "plugin/provider/node/node.h"

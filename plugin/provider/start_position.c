@@ -3,7 +3,6 @@
 
 #include "plugin/provider/disk_space.h"
 #include "plugin/provider/mariadb/server/durability/recover.h"
-#include "plugin/provider/mariadb/server/durability/stored_view.h"
 #include "plugin/provider/node/fatal.h"
 #include "plugin/provider/node/node.h"
 

@@ -38,7 +38,7 @@ bool ls_statement_maintains(const char *text, size_t len);
 bool ls_statement_maintains_partitions(const char *text, size_t len);
 /* Whether it is CREATE OR REPLACE. */
 bool ls_statement_replaces(const char *text, size_t len);
-/* Whether it can succeed although the server raises an error (hidden_error.h). */
+/* Whether it can succeed although the server raises an error (apply_failure.h). */
 bool ls_statement_tolerates_errors(const char *text, size_t len);
 
 /* Whether it may use a sequence. It errs on the side of yes. */

@@ -1,7 +1,6 @@
 /* Another node's binary log events, and a client's statement: whatever the bytes, the summary is
  * one line of valid UTF-8 that fits, and the statement's subject lies within its text. */
 #include "plugin/provider/mariadb/formats/rewrite.h"
-#include "plugin/provider/mariadb/formats/row_count.h"
 #include "plugin/provider/mariadb/formats/summary.h"
 #include "plugin/provider/mariadb/formats/trigger_file.h"
 #include "plugin/provider/mariadb/server/schema/objects.h"

@@ -3,7 +3,7 @@
 #include "plugin/provider/apply/error_rule.h"
 
 #include "plugin/provider/ddl/rules/error_classes.h"
-#include "plugin/provider/mariadb/server/schema/absent_table.h"
+#include "plugin/provider/mariadb/server/schema/table_files.h"
 #include "plugin/server/constants.h"
 
 #include <errno.h>

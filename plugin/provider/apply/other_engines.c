@@ -6,9 +6,8 @@
 #include "plugin/provider/apply/remote.h"
 #include "plugin/provider/mariadb/server/abi/server.h"
 #include "plugin/provider/mariadb/server/schema/frm_file.h"
-#include "plugin/provider/mariadb/server/schema/myisam_file.h"
+#include "plugin/provider/mariadb/server/schema/table_files.h"
 #include "plugin/provider/mariadb/server/schema/table_traits.h"
-#include "plugin/provider/mariadb/server/sql/local_rows.h"
 #include "plugin/provider/mariadb/server/sql/local_sql.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/order/trx.h"
@@ -208,7 +207,7 @@ static void note_lasting(void *found, const struct ls_row_event *e)
                        (frm.traits & LS_TRAIT_PRIMARY_KEY) == 0);
 }
 
-/* The origin admits DML as text only on InnoDB tables (mariadb/server/checks/logged_statements.h).
+/* The origin admits DML as text only on InnoDB tables (mariadb/server/checks/event_faults.h).
  */
 bool ls_other_engines_can_overwrite(struct ls_piece events)
 {

@@ -3,7 +3,7 @@
  *
  * - It refuses a write outside InnoDB when the statement locks its table. So it also refuses LOCK
  *   TABLES ... WRITE, FOR UPDATE, and a trigger that would not have written.
- * - It refuses the writes of mariadb/server/checks/lock_faults.h.
+ * - It refuses the writes of mariadb/server/checks/write_faults.h.
  * - It refuses a CREATE TABLE ... SELECT that the server would not replicate, or whose writes to
  *   other tables would outlast its failure. So it does with a full-text index, whose stop words it
  *   cannot send, and with a foreign key's name, for which no applier could wait.

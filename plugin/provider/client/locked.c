@@ -4,7 +4,7 @@
 #include "plugin/provider/client/context.h"
 #include "plugin/provider/client/held_tables.h"
 #include "plugin/provider/mariadb/server/abi/server.h"
-#include "plugin/provider/mariadb/server/session/guarded_session.h"
+#include "plugin/provider/mariadb/server/session/description.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/ordered.h"
 

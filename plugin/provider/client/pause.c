@@ -6,7 +6,7 @@
 #include "plugin/provider/client/sync_wait.h"
 #include "plugin/provider/delivery/context.h"
 #include "plugin/provider/mariadb/server/abi/server.h"
-#include "plugin/provider/mariadb/server/durability/flush_timer.h"
+#include "plugin/provider/mariadb/server/durability/innodb.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/state.h"
 #include "plugin/provider/recovery/binlog.h"

@@ -11,7 +11,7 @@
 #include "plugin/provider/ddl/origin/replace.h"
 #include "plugin/provider/mariadb/server/abi/server.h"
 #include "plugin/provider/mariadb/server/applier/applier_limits.h"
-#include "plugin/provider/mariadb/server/applier/cascade_tables.h"
+#include "plugin/provider/mariadb/server/applier/opened_tables.h"
 #include "plugin/provider/mariadb/server/durability/innodb.h"
 #include "plugin/provider/mariadb/server/locks/victim.h"
 #include "plugin/provider/mariadb/server/transparent/row_claims.h"

@@ -1,7 +1,7 @@
 /* A replay is in this count before it leaves the server's, and until it is back there. */
 #include "plugin/provider/client/replays.h"
 
-#include "plugin/provider/mariadb/server/locks/replayers.h"
+#include "plugin/provider/mariadb/server/locks/victim.h"
 
 #include "wsrep/os/clock.h"
 

@@ -4,7 +4,7 @@
 
 #include "plugin/provider/ddl/driver.h"
 #include "plugin/provider/ddl/failure.h"
-#include "plugin/provider/mariadb/server/applier/hidden_error.h"
+#include "plugin/provider/mariadb/server/applier/apply_failure.h"
 
 #include "wsrep/api/wsrep_api.h"
 #include "wsrep/writeset/writeset.h"

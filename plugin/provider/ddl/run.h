@@ -3,7 +3,7 @@
 #define LS_PROVIDER_DDL_RUN_H
 
 #include "plugin/provider/ddl/report.h"
-#include "plugin/provider/mariadb/server/applier/gtid_counter.h"
+#include "plugin/provider/mariadb/server/applier/gtids.h"
 #include "plugin/provider/mariadb/server/schema/definitions.h"
 
 /* A statement whose turn has come on this node. */

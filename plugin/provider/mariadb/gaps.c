@@ -7,7 +7,6 @@
 #include "plugin/provider/mariadb/server/abi/symbols.h"
 #include "plugin/provider/mariadb/server/durability/innodb.h"
 #include "plugin/provider/mariadb/server/locks/lock_waits.h"
-#include "plugin/provider/mariadb/server/locks/replayers.h"
 #include "plugin/provider/mariadb/server/locks/victim.h"
 
 #include <stdio.h>

@@ -57,7 +57,7 @@
  *   ls-foreign     reads the foreign keys that have changed (mariadb/server/schema/foreign_keys.h)
  *   ls-sql         runs a query for a thread that is in a statement
  *                  (mariadb/server/sql/local_sql.h)
- *   ls-redo        has InnoDB write its redo log, likewise (mariadb/server/durability/redo_sql.h)
+ *   ls-redo        has InnoDB write its redo log, likewise (mariadb/server/durability/innodb.c)
  *   ls-accounts    reads the digest of accounts, likewise (mariadb/server/checks/accounts.h)
  *   ls-source      starts the threads of an asynchronous replica (source/start.h)
  *   ls-source-sql  runs one step for that replica (mariadb/server/durability/async_replica.h)

@@ -2,13 +2,11 @@
 #include "plugin/provider/node/shared_settings.h"
 
 #include "plugin/provider/mariadb/server/abi/server.h"
-#include "plugin/provider/mariadb/server/durability/binlog_expiry.h"
 #include "plugin/provider/mariadb/server/durability/recover.h"
 #include "plugin/provider/mariadb/server/schema/frm_file.h"
+#include "plugin/provider/mariadb/server/session/connections.h"
 #include "plugin/provider/mariadb/server/session/globals.h"
-#include "plugin/provider/mariadb/server/session/logins.h"
 #include "plugin/provider/mariadb/server/sql/local_sql.h"
-#include "plugin/provider/mariadb/server/startup/file_values.h"
 #include "plugin/provider/mariadb/server/startup/start_options.h"
 #include "plugin/provider/node/state.h"
 
@@ -49,7 +47,7 @@ static json_t *done;         /* the stamp, the attempts and any reason of each r
 static bool has_variables;   /* in `own` */
 
 static struct ls_edit arguments; /* those of the command line that came from the start file */
-static json_t *file_values;      /* see file_values.h; NULL until one is needed */
+static json_t *file_values;      /* see session/globals.h; NULL until one is needed */
 
 /* From a start or a loss of quorum until the node has followed the table again. */
 static struct {

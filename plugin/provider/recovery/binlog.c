@@ -11,7 +11,7 @@
 
 #include "plugin/provider/mariadb/hooks/binlog.h"
 #include "plugin/provider/mariadb/server/abi/server.h"
-#include "plugin/provider/mariadb/server/applier/gtid_counter.h"
+#include "plugin/provider/mariadb/server/applier/gtids.h"
 #include "plugin/provider/mariadb/server/durability/binlog_files.h"
 #include "plugin/provider/mariadb/server/durability/innodb.h"
 #include "plugin/provider/mariadb/server/durability/recover.h"

@@ -25,8 +25,8 @@ void ls_binlog_report_get(char out[LS_BINLOG_REPORT_SIZE]);
  * The *recovery mark* is a file that exists while sync_binlog is not 1. It has a seqno up to which
  * the binary log is on disk. */
 
-/* Makes a report (binlog_report.h) if the binary log may lack a commit of the database, which is at
- * `position`. Call it first, at a start. `logged` is the last seqno that the files show, or 0. */
+/* Makes the report if the binary log may lack a commit of the database, which is at `position`.
+ * Call it first, at a start. `logged` is the last seqno that the files show, or 0. */
 void ls_binlog_unsynced_check(const char *dir, int64_t logged, int64_t position);
 /* Writes or removes the recovery mark if sync_binlog has changed. Call it in the commit order,
  * before the commit is logged. All seqnos up to `position` must be in the binary log. */

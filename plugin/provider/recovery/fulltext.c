@@ -3,8 +3,7 @@
 #include "plugin/provider/recovery/fulltext.h"
 
 #include "plugin/provider/mariadb/server/schema/changed_tables.h"
-#include "plugin/provider/mariadb/server/schema/fulltext_ids.h"
-#include "plugin/provider/mariadb/server/schema/fulltext_tables.h"
+#include "plugin/provider/mariadb/server/schema/fulltext.h"
 
 #include "wsrep/base/alloc.h"
 #include "wsrep/base/logger.h"

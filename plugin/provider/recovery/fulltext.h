@@ -7,8 +7,8 @@
 
 #define LS_FULLTEXT_REPAIR_SIZE 1024
 
-/* Prepares the indexes (fulltext_ids.h), reads the saved list, and watches its tables. Call it
- * once, when the storage engines are up. `dir` is that of grastate.dat. */
+/* Prepares the indexes (mariadb/server/schema/fulltext.h), reads the saved list, and watches its
+ * tables. Call it once, when the storage engines are up. `dir` is that of grastate.dat. */
 void ls_fulltext_open(const char *dir);
 /* Stops watching, and frees the list. Call it before the storage engines end. */
 void ls_fulltext_close(void);

@@ -1,7 +1,7 @@
 /* Creates, resets and destroys the state in context.h. */
 #include "plugin/provider/recv/context.h"
 
-#include "plugin/provider/mariadb/server/session/ready.h"
+#include "plugin/provider/mariadb/server/session/cluster_status.h"
 
 #include "wsrep/base/alloc.h"
 

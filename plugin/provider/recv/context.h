@@ -3,7 +3,7 @@
 #define LS_PROVIDER_RECV_CONTEXT_H
 
 #include "gcomm/core/config.h"
-#include "plugin/provider/mariadb/server/session/ready.h"
+#include "plugin/provider/mariadb/server/session/cluster_status.h"
 #include "wsrep/base/uuid.h"
 
 #include <stdatomic.h>

@@ -15,7 +15,7 @@
 #include "plugin/provider/ddl/surveys.h"
 #include "plugin/provider/mariadb/hooks/binlog.h"
 #include "plugin/provider/mariadb/server/durability/recover.h"
-#include "plugin/provider/mariadb/server/session/ready.h"
+#include "plugin/provider/mariadb/server/session/cluster_status.h"
 #include "plugin/provider/node/fatal.h"
 #include "plugin/provider/node/inspection.h"
 #include "plugin/provider/node/node.h"

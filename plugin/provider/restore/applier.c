@@ -10,7 +10,7 @@
 #include "plugin/provider/mariadb/hooks/stand_in.h"
 #include "plugin/provider/mariadb/hooks/stored_position.h"
 #include "plugin/provider/mariadb/server/applier/apply_failure.h"
-#include "plugin/provider/mariadb/server/applier/gtid_counter.h"
+#include "plugin/provider/mariadb/server/applier/gtids.h"
 #include "plugin/provider/mariadb/server/schema/table_traits.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/restore/context.h"

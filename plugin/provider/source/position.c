@@ -4,7 +4,7 @@
 #include "plugin/binlog/ctas.h"
 #include "plugin/provider/mariadb/server/abi/mirror.h"
 #include "plugin/provider/mariadb/server/abi/server.h"
-#include "plugin/provider/mariadb/server/durability/replica_sql.h"
+#include "plugin/provider/mariadb/server/durability/async_replica.h"
 #include "plugin/provider/mariadb/server/session/description.h"
 #include "plugin/provider/mariadb/server/session/session.h"
 #include "plugin/provider/node/node.h"

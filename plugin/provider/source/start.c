@@ -4,7 +4,6 @@
 #include "plugin/provider/mariadb/server/abi/mirror.h"
 #include "plugin/provider/mariadb/server/abi/server.h"
 #include "plugin/provider/mariadb/server/durability/async_replica.h"
-#include "plugin/provider/mariadb/server/durability/replica_sql.h"
 #include "plugin/provider/mariadb/server/sql/local_sql.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/source/position.h"

@@ -1,5 +1,5 @@
-/* The timeline as lockstep_event_row_%, and the values of lockstep_long_ddl and
- * lockstep_ddl_mismatches, and the discarded commits. */
+/* The timeline as lockstep_event_row_%, the values of lockstep_long_ddl and
+ * lockstep_ddl_mismatches, the discarded commits, and the latest log lines. */
 #ifndef LS_PROVIDER_STATS_EVENTS_H
 #define LS_PROVIDER_STATS_EVENTS_H
 

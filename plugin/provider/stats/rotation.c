@@ -4,7 +4,7 @@
 #include "plugin/problems/node.h"
 #include "plugin/problems/serving.h"
 #include "plugin/provider/mariadb/server/abi/server.h"
-#include "plugin/provider/mariadb/server/session/local_index.h"
+#include "plugin/provider/mariadb/server/session/cluster_status.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/stats/variables.h"
 

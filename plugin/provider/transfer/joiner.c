@@ -1,7 +1,7 @@
 /* Requests an SST and waits for it on the applier that holds the barrier item, so that nothing
  * is applied meanwhile. The delivery thread goes on and fills the certification index. */
 #include "plugin/provider/transfer/joiner.h"
-#include "plugin/provider/mariadb/server/startup/upgrade.h"
+#include "plugin/provider/mariadb/server/startup/adjustments.h"
 #include "plugin/provider/source/start.h"
 
 #include "plugin/provider/apply/votes.h"

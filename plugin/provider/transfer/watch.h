@@ -1,5 +1,5 @@
-/* The progress of this node's SST, as joiner or donor: measured, logged, and kept for the status.
- */
+/* The progress of state transfers. That of this node's SST, as joiner or donor, is measured,
+ * logged, and kept for the status. */
 #ifndef LS_PROVIDER_TRANSFER_WATCH_H
 #define LS_PROVIDER_TRANSFER_WATCH_H
 

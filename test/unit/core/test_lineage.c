@@ -2,7 +2,7 @@
  * answers joiners that stopped at other positions. The simulator covers backups. */
 #include "gcomm/core/core.h"
 #include "gcomm/wire/message.h"
-#include "plugin/provider/mariadb/server/durability/stored_view.h"
+#include "plugin/provider/mariadb/server/durability/recover.h"
 #include "test/sim/disk.h"
 
 #include <setjmp.h>

@@ -6,7 +6,7 @@
 #include "plugin/provider/mariadb/server/abi/series.h"
 #include "plugin/provider/mariadb/server/abi/server.h"
 #include "plugin/provider/mariadb/server/abi/symbols.h"
-#include "plugin/provider/mariadb/server/session/ready.h"
+#include "plugin/provider/mariadb/server/session/cluster_status.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

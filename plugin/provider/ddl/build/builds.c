@@ -3,7 +3,7 @@
 
 #include "plugin/provider/apply/context.h"
 #include "plugin/provider/ddl/rules/error_classes.h"
-#include "plugin/provider/mariadb/formats/row_count.h"
+#include "plugin/provider/mariadb/formats/summary.h"
 #include "plugin/provider/mariadb/server/abi/server.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/records/note.h"

@@ -10,7 +10,7 @@
 #include "plugin/provider/mariadb/server/checks/refuse.h"
 #include "plugin/provider/mariadb/server/checks/temporary.h"
 #include "plugin/provider/mariadb/server/schema/frm_file.h"
-#include "plugin/provider/mariadb/server/schema/stray_files.h"
+#include "plugin/provider/mariadb/server/schema/table_files.h"
 #include "plugin/provider/mariadb/server/session/session.h"
 #include "plugin/provider/mariadb/server/session/statement_session.h"
 #include "plugin/provider/mariadb/server/sql/nested_sql.h"

@@ -117,7 +117,7 @@ static enum ls_ddl_change change_of(const struct ls_provider *p, const struct ls
                : LS_CHANGE_UNKNOWN;
 }
 
-/* An applier sees some errors that the server clears (mariadb/server/applier/hidden_error.h). With
+/* An applier sees some errors that the server clears (mariadb/server/applier/apply_failure.h). With
  * RENAME TO, the first table is the new name. */
 static bool may_have_cleared_error(const struct ls_provider *p, const struct ls_local_toi *t)
 {

@@ -2,14 +2,13 @@
 #include "plugin/provider/ddl/origin/passwords.h"
 
 #include "plugin/provider/ddl/rules/error_classes.h"
-#include "plugin/provider/mariadb/formats/password_hash.h"
 #include "plugin/provider/mariadb/formats/rewrite.h"
 #include "plugin/provider/mariadb/server/abi/server.h"
 #include "plugin/provider/mariadb/server/abi/structs.h"
 #include "plugin/provider/mariadb/server/applier/apply_failure.h"
 #include "plugin/provider/mariadb/server/checks/password_plugins.h"
+#include "plugin/provider/mariadb/server/session/client_request.h"
 #include "plugin/provider/mariadb/server/session/session.h"
-#include "plugin/provider/mariadb/server/session/shown_text.h"
 #include "plugin/provider/mariadb/server/session/statement_session.h"
 #include "plugin/provider/mariadb/server/sql/nested_sql.h"
 

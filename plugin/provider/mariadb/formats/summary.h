@@ -2,6 +2,8 @@
 #ifndef LS_PROVIDER_MARIADB_FORMATS_SUMMARY_H
 #define LS_PROVIDER_MARIADB_FORMATS_SUMMARY_H
 
+#include "wsrep/base/hash.h"
+
 #include <stddef.h>
 
 struct ls_query;
@@ -25,5 +27,12 @@ bool ls_summary_statement(const void *events, size_t size, struct ls_query *quer
                           struct ls_query_session *session);
 /* Whether their statement is of a kind that statement.h can tell. */
 bool ls_summary_is(const void *events, size_t size, bool (*matches)(const char *text, size_t len));
+
+/* ---- the count of a table's rows ---- */
+
+/* Counts the rows that a write-set changes in one table. */
+
+/* Never too many: an event whose rows cannot be read counts as one. events: any bytes. */
+uint64_t ls_row_count(struct ls_piece events, const char *db, const char *table);
 
 #endif

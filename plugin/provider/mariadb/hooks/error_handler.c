@@ -1,18 +1,18 @@
 /* Wraps the function in the server's error_handler_hook. */
 #include "plugin/provider/mariadb/hooks/error_handler.h"
 
-#include "plugin/provider/mariadb/hooks/refused_release.h"
-#include "plugin/provider/mariadb/hooks/sequence_locks.h"
+#include "plugin/provider/mariadb/hooks/named_locks.h"
+#include "plugin/provider/mariadb/hooks/sequence_statements.h"
 #include "plugin/provider/mariadb/server/abi/server.h"
 #include "plugin/provider/mariadb/server/abi/slot_table.h"
 #include "plugin/provider/mariadb/server/abi/symbols.h"
 #include "plugin/provider/mariadb/server/applier/apply_failure.h"
 #include "plugin/provider/mariadb/server/checks/replace_table.h"
 #include "plugin/provider/mariadb/server/locks/innodb_purge.h"
+#include "plugin/provider/mariadb/server/session/client_errors.h"
 #include "plugin/provider/mariadb/server/session/connections.h"
 #include "plugin/provider/mariadb/server/session/isolation.h"
 #include "plugin/provider/mariadb/server/session/session.h"
-#include "plugin/provider/mariadb/server/session/size_error.h"
 
 static ls_server_error_handler *usual_handler;
 

@@ -2,7 +2,7 @@
 #include "plugin/provider/mariadb/hooks/exempt.h"
 
 #include "plugin/provider/mariadb/formats/rewrite.h"
-#include "plugin/provider/mariadb/hooks/lock_priority.h"
+#include "plugin/provider/mariadb/hooks/slots.h"
 #include "plugin/provider/mariadb/server/abi/mirror.h"
 #include "plugin/provider/mariadb/server/abi/server.h"
 #include "plugin/provider/mariadb/server/abi/slot_table.h"
@@ -10,14 +10,16 @@
 #include "plugin/provider/mariadb/server/applier/applier_limits.h"
 #include "plugin/provider/mariadb/server/applier/skipping_mode.h"
 #include "plugin/provider/mariadb/server/durability/innodb.h"
+#include "plugin/provider/mariadb/server/locks/table_locks.h"
+
 #include "plugin/server/constants.h"
 #include "plugin/sql/rewrite.h"
 #include "plugin/sql/search.h"
 #include "plugin/sql/statement.h"
-
 #include "wsrep/base/alloc.h"
 
 #include <stdatomic.h>
+#include <stddef.h>
 #include <stdint.h>
 #include <stdlib.h>
 #include <string.h>
@@ -55,6 +57,51 @@ static thread_local struct {
     volatile char *trust; /* it was off */
     bool has_priority;
 } saved;
+
+/* ---- deadlocks of metadata locks ---- */
+
+/* Takes the place of MDL_ticket::get_deadlock_weight() in its virtual table. The server calls it
+ * for the awaited locks of a deadlock, and fails the lightest. */
+
+#define HEAVIEST 1000000 /* DDL has 100, and a victim gains 1 each time */
+#define APPLIER_WEIGHT (HEAVIEST / 2)
+
+static void *_Atomic favoured; /* a connection's lock context */
+
+static unsigned weigh(void *const *ticket)
+{
+    ls_slot_note(LS_SLOT_LOCK_WEIGHT);
+    const void *context = atomic_load(&favoured);
+
+    for (size_t i = 0; context != NULL && i < LS_TICKET_OWNER_WITHIN; i++) {
+        if (ticket[i] == context) {
+            return HEAVIEST;
+        }
+    }
+    const void *owner = ls_table_locks_owner(ticket);
+    const bool is_ordered = owner != NULL && ls_symbols.has_priority(owner, 0);
+    return ls_symbols.weigh_lock(ticket) + (is_ordered ? APPLIER_WEIGHT : 0);
+}
+
+bool ls_hook_lock_priority(void)
+{
+    const struct ls_symbols *s = &ls_symbols;
+    void *slot = ls_slot_find((void *)s->ticket_table, s->ticket_table_size,
+                              (ls_slot_function *)s->weigh_lock);
+
+    return ls_slot_replace(slot, (ls_slot_function *)weigh);
+}
+
+/* This connection wins its deadlocks from now on; NULL: none does. TOI statements run one at a
+ * time. */
+static void give_lock_priority(void *connection)
+{
+    const bool known = connection != NULL && ls_symbols.lock_context != NULL;
+
+    atomic_store(&favoured, known ? ls_symbols.lock_context(connection) : NULL);
+}
+
+/* ---- exemptions ---- */
 
 void ls_exempt_find(void)
 {
@@ -154,7 +201,7 @@ static void lift_limits(void *connection, bool is_applier)
 void ls_exempt_set_priority(bool has_priority)
 {
     if (has_priority || saved.has_priority) {
-        ls_lock_priority_give(has_priority ? ls_server_connection() : NULL);
+        give_lock_priority(has_priority ? ls_server_connection() : NULL);
     }
     saved.has_priority = has_priority;
 }

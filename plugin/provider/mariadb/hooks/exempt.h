@@ -50,4 +50,15 @@ void ls_exempt_commit_end(void *connection);
 /* For hooks.c. From now on an exemption replaces the callback of the connection's timer. */
 bool ls_hook_statement_timer(void);
 
+/* ---- deadlocks of metadata locks ---- */
+
+/* Keeps the server from choosing a TOI statement, an applier or a replay as the victim of a
+ * deadlock of metadata locks.
+ *
+ * These abort most sessions in their way, but not one whose LOCK TABLES is still waiting. The
+ * server gives them no more weight than that session, and would fail them on this node alone. */
+
+/* For hooks.c. */
+bool ls_hook_lock_priority(void);
+
 #endif

@@ -7,20 +7,26 @@
 
 #include "plugin/provider/mariadb/hooks/read_lock.h"
 #include "plugin/provider/mariadb/hooks/slots.h"
+#include "plugin/provider/mariadb/server/abi/connection_fields.h"
 #include "plugin/provider/mariadb/server/abi/server.h"
 #include "plugin/provider/mariadb/server/abi/slot_table.h"
 #include "plugin/provider/mariadb/server/abi/structs.h"
 #include "plugin/provider/mariadb/server/abi/symbols.h"
 #include "plugin/provider/mariadb/server/locks/lock_holders.h"
+#include "plugin/provider/mariadb/server/session/client_request.h"
+#include "plugin/provider/mariadb/server/session/client_socket.h"
 #include "plugin/provider/mariadb/server/session/session.h"
+
 #include "plugin/records/lock.h"
 #include "plugin/server/constants.h"
-
+#include "plugin/sql/lock_releases.h"
 #include "wsrep/base/alloc.h"
+#include "wsrep/base/logger.h"
 #include "wsrep/os/thread.h"
 
 #include <stdatomic.h>
 #include <stdlib.h>
+#include <string.h>
 
 #define TIMEOUT_MAX_S 1e9
 #define TICKET_BUCKETS 4093
@@ -387,7 +393,9 @@ bool ls_named_locks_client_is_gone(void)
 
 /* ---- releases that the server has not run ---- */
 
-bool ls_named_locks_are_held(void)
+/* Whether the session holds one of the cluster's locks. The functions below may be called only
+ * then. */
+static bool holds_named_locks(void)
 {
     char name[LS_LOCK_NAME_SIZE];
 
@@ -395,7 +403,8 @@ bool ls_named_locks_are_held(void)
            calls->find_held(context, name, sizeof(name));
 }
 
-bool ls_named_locks_statement_may_have_released(void)
+/* Whether its present statement may have evaluated RELEASE_LOCK(). */
+static bool statement_may_have_released(void)
 {
     const struct statement s = this_statement();
 
@@ -418,12 +427,14 @@ static bool release_by_name(const char *name, size_t len)
     return release_once(&text, &is_null) != 0;
 }
 
-void ls_named_locks_release(const char *name, size_t len)
+/* Releases the lock once, as RELEASE_LOCK() does. */
+static void release_name(const char *name, size_t len)
 {
     (void)release_by_name(name, len);
 }
 
-void ls_named_locks_release_all(void)
+/* Releases all of the cluster's locks that it holds, however often it has taken each. */
+static void release_all_names(void)
 {
     char name[LS_LOCK_NAME_SIZE];
 
@@ -564,4 +575,69 @@ bool ls_hook_named_locks(void)
         ok = ls_slot_replace((void *)slots[f], (ls_slot_function *)places[f].function);
     }
     return ok;
+}
+
+/* ---- a release that the server refuses ---- */
+
+/* Returns false if only the server could tell the lock's name. */
+static bool carry_out(const struct ls_lock_release *call, const struct ls_client_request *request,
+                      bool is_only_call)
+{
+    switch (call->kind) {
+    case LS_RELEASE_NAMED:
+        release_name(call->name, strlen(call->name));
+        return true;
+    case LS_RELEASE_ALL:
+        release_all_names();
+        return true;
+    case LS_RELEASE_PARAMETER:
+        if (is_only_call && request->parameter != NULL) {
+            release_name(request->parameter, request->parameter_len);
+            return true;
+        }
+        break;
+    case LS_RELEASE_COMPUTED:
+        break;
+    }
+    return false;
+}
+
+/* The end of the connection releases all its locks, and tells the client so. */
+static void close_connection(void)
+{
+    if (ls_client_socket_close_any_after_answer()) {
+        ls_info("Closing connection %lu to release its locks of GET_LOCK(): its RELEASE_LOCK() got "
+                "error 1213 for an aborted transaction, and could not be run. Have the client send "
+                "ROLLBACK before it releases a lock",
+                (unsigned long)ls_server_connection_id());
+    }
+}
+
+void ls_refused_release_note_error(unsigned code)
+{
+    struct ls_client_request request;
+    struct ls_lock_release releases[LS_LOCK_RELEASES_MAX];
+
+    if (code != LS_ER_LOCK_DEADLOCK) {
+        return;
+    }
+    const int *pending = ls_connection_pending_error(ls_server_connection());
+    if (pending == NULL || *pending != LS_PENDING_DEADLOCK || !holds_named_locks() ||
+        !ls_client_request_read(&request) || (request.has_begun && statement_may_have_released())) {
+        return;
+    }
+    if (request.kind == LS_CLIENT_RESET) {
+        release_all_names();
+        return;
+    }
+    const size_t count = ls_lock_releases_read(&request.text, releases);
+    bool is_done = true;
+
+    for (size_t i = 0; i < count; i++) {
+        is_done &=
+            request.kind != LS_CLIENT_PREPARE && carry_out(&releases[i], &request, count == 1);
+    }
+    if (!is_done) {
+        close_connection();
+    }
 }

@@ -49,14 +49,17 @@ bool ls_named_locks_client_is_gone(void);
 
 /* The rest concerns this thread's session, outside the four functions. */
 
-/* Whether the session holds one of the cluster's locks. The functions below may be called only
- * then. */
-bool ls_named_locks_are_held(void);
-/* Whether its present statement may have evaluated RELEASE_LOCK(). */
-bool ls_named_locks_statement_may_have_released(void);
-/* Releases the lock once, as RELEASE_LOCK() does. */
-void ls_named_locks_release(const char *name, size_t len);
-/* Releases all of the cluster's locks that it holds, however often it has taken each. */
-void ls_named_locks_release_all(void);
+/* ---- a release that the server refuses ---- */
+
+/* Releases the named locks of a statement that the server refuses with error 1213.
+ *
+ * The server reports the abort of an idle transaction to the next statement, without running it. If
+ * that is the RELEASE_LOCK() of an application's clean-up, or a pool's reset, the connection
+ * would keep the cluster's lock for good. The client still gets the error, since its transaction is
+ * lost. */
+
+/* Carries out the releases if this error refuses such a statement. Call it for the first error of a
+ * statement, before the server takes it. */
+void ls_refused_release_note_error(unsigned code);
 
 #endif

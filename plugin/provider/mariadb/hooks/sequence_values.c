@@ -8,7 +8,7 @@
 #include "plugin/provider/mariadb/server/abi/symbols.h"
 #include "plugin/provider/mariadb/server/schema/open_table.h"
 #include "plugin/provider/mariadb/server/schema/table_traits.h"
-#include "plugin/provider/mariadb/server/session/expected_error.h"
+#include "plugin/provider/mariadb/server/session/client_errors.h"
 #include "plugin/provider/mariadb/server/session/isolation.h"
 #include "plugin/provider/mariadb/server/session/session.h"
 #include "plugin/provider/mariadb/server/session/statement_session.h"

@@ -5,7 +5,7 @@
 #include "plugin/provider/mariadb/server/abi/connection_fields.h"
 #include "plugin/provider/mariadb/server/abi/server.h"
 #include "plugin/provider/mariadb/server/abi/symbols.h"
-#include "plugin/provider/mariadb/server/session/replayed_statement.h"
+#include "plugin/provider/mariadb/server/session/plain_answers.h"
 #include "plugin/provider/mariadb/server/session/session.h"
 #include "plugin/provider/mariadb/server/session/statement_session.h"
 #include "plugin/server/constants.h"

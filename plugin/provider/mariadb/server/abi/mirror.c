@@ -5,7 +5,7 @@
 #include "plugin/provider/mariadb/server/abi/patches.h"
 #include "plugin/provider/mariadb/server/abi/server.h"
 #include "plugin/provider/mariadb/server/abi/symbols.h"
-#include "plugin/provider/mariadb/server/applier/gtid_resume.h"
+#include "plugin/provider/mariadb/server/applier/gtids.h"
 #include "plugin/provider/mariadb/server/applier/skipping_mode.h"
 #include "plugin/provider/mariadb/server/durability/async_replica.h"
 #include "plugin/provider/mariadb/server/sql/local_sql.h"

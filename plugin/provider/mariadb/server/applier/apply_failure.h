@@ -1,9 +1,12 @@
-/* Tells whether the server has failed to apply this thread's rows, when it asks for the commit
- * order. It passes the error only when it leaves that order, and has by then stored a position
- * past the write-set. */
+/* Finds the failures of an applier that the server reports late, or not at all.
+ *
+ * These functions tell whether it has failed to apply this thread's rows, when it asks for the
+ * commit order. The server passes the error only when it leaves that order, and has by then stored
+ * a position past the write-set. */
 #ifndef LS_PROVIDER_MARIADB_SERVER_APPLIER_APPLY_FAILURE_H
 #define LS_PROVIDER_MARIADB_SERVER_APPLIER_APPLY_FAILURE_H
 
+#include <stdatomic.h>
 #include <stddef.h>
 
 #define LS_RAISED_MESSAGE_SIZE 512 /* the server has none that is longer */
@@ -28,5 +31,27 @@ void ls_apply_failure_note_audited(unsigned code, const char *message);
 const struct ls_raised_error *ls_apply_failure_error(size_t index);
 /* False also if it cannot be read from this server. */
 bool ls_apply_failure_is_seen(bool fragment);
+
+/* ---- the error of a TOI statement ---- */
+
+/* Sees the error of a TOI statement on an applier, which the server clears under
+ * wsrep_ignore_apply_errors before the provider hears of it. */
+
+/* The server's Internal_error_handler, and what it has seen. */
+struct ls_error_watch {
+    const void *functions;
+    void *outer;
+    void *connection; /* NULL: this server cannot be watched */
+    unsigned error;
+    char text[512];   /* its message; the server has none that is longer */
+    unsigned refusal; /* the last error that was one of the session's (error_classes.h); 0: none */
+    const atomic_bool *swallows; /* may be set after the begin: whether the server sees no error */
+};
+
+/* Around the apply callback, on its thread. The end returns the statement's error; 0: none.
+ * Two kinds may have one and succeed: OPTIMIZE and its kin, which report it as a row, and ALTER
+ * TABLE IF EXISTS without a table. */
+void ls_hidden_error_begin(struct ls_error_watch *w);
+unsigned ls_hidden_error_end(struct ls_error_watch *w);
 
 #endif

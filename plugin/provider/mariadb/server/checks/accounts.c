@@ -4,7 +4,7 @@
 #include "plugin/provider/ddl/rules/error_classes.h"
 #include "plugin/provider/mariadb/formats/summary.h"
 #include "plugin/provider/mariadb/server/abi/server.h"
-#include "plugin/provider/mariadb/server/applier/hidden_error.h"
+#include "plugin/provider/mariadb/server/applier/apply_failure.h"
 #include "plugin/provider/mariadb/server/schema/digest.h"
 #include "plugin/sql/statement.h"
 

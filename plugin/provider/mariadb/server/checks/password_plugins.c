@@ -2,21 +2,22 @@
  * those that are linked into it. */
 #include "plugin/provider/mariadb/server/checks/password_plugins.h"
 
-#include "plugin/provider/mariadb/formats/password_hash.h"
 #include "plugin/provider/mariadb/server/abi/structs.h"
 #include "plugin/provider/mariadb/server/abi/symbols.h"
-#include "plugin/provider/mariadb/server/applier/hidden_error.h"
+#include "plugin/provider/mariadb/server/applier/apply_failure.h"
 #include "plugin/provider/mariadb/server/session/session.h"
 #include "plugin/provider/mariadb/server/session/statement_session.h"
 #include "plugin/provider/mariadb/server/sql/own_session.h"
+
 #include "plugin/sql/passwords.h"
 #include "plugin/sql/rewrite.h"
-
 #include "wsrep/base/alloc.h"
 #include "wsrep/base/text.h"
 #include "wsrep/os/libraries.h"
+#include "wsrep/os/sha1.h"
 #include "wsrep/os/thread.h"
 
+#include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
 #include <strings.h>
@@ -26,6 +27,45 @@
 #define HASH_ATTEMPTS 100 /* a random salt may have a quote */
 #define QUERY_SIZE 2048
 #define NAME_SIZE 192 /* for ls_sql_literal() */
+
+/* ---- the built-in hashes ---- */
+
+#define OLD_SIZE 17
+
+/* These return what PASSWORD() and OLD_PASSWORD() do, for free(). NULL: SHA-1 is not available. */
+static char *password_hash_native(const char *password, size_t len)
+{
+    uint8_t digest[LS_SHA1_SIZE];
+
+    if (!ls_sha1(password, len, digest) || !ls_sha1(digest, sizeof(digest), digest)) {
+        return NULL;
+    }
+    char *text = ls_alloc(2 + 2 * sizeof(digest));
+    text[0] = '*';
+    for (size_t i = 0; i < sizeof(digest); i++) {
+        snprintf(text + 1 + 2 * i, 3, "%02X", digest[i]);
+    }
+    return text;
+}
+
+/* The hash of MySQL 3.23, which ignores blanks and tabs. */
+static char *password_hash_old(const char *password, size_t len)
+{
+    uint32_t first = 0x50305735, second = 0x12345671, sum = 7;
+    char *text = ls_alloc(OLD_SIZE);
+
+    for (size_t i = 0; i < len; i++) {
+        const uint8_t byte = (uint8_t)password[i];
+
+        if (byte != ' ' && byte != '\t') {
+            first ^= ((first & 63) + sum) * byte + (first << 8);
+            second += (second << 8) ^ first;
+            sum += byte;
+        }
+    }
+    snprintf(text, OLD_SIZE, "%08" PRIx32 "%08" PRIx32, first & INT32_MAX, second & INT32_MAX);
+    return text;
+}
 
 /* ---- queries ---- */
 
@@ -179,10 +219,10 @@ char *ls_password_plugins_hash(const char *plugin, const char *password, size_t 
     struct hashing h = {.plugin = plugin, .password = password, .len = len};
 
     if (strcasecmp(plugin, LS_PLUGIN_NATIVE_PASSWORD) == 0) {
-        return ls_password_hash_native(password, len);
+        return password_hash_native(password, len);
     }
     if (strcasecmp(plugin, LS_PLUGIN_OLD_PASSWORD) == 0) {
-        return ls_password_hash_old(password, len);
+        return password_hash_old(password, len);
     }
     each_list(hash_by_list, &h);
     return h.hash;

@@ -44,4 +44,11 @@ enum ls_validation ls_password_plugins_validate(const char *user, const char *ho
                                                 const char *password, size_t len,
                                                 char plugin[LS_PLUGIN_NAME_SIZE]);
 
+/* ---- the built-in hashes ---- */
+
+/* The hashes of the server's two built-in authentication plugins. */
+
+#define LS_PLUGIN_NATIVE_PASSWORD "mysql_native_password"
+#define LS_PLUGIN_OLD_PASSWORD "mysql_old_password"
+
 #endif

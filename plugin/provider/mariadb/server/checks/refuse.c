@@ -5,7 +5,7 @@
 #include "plugin/provider/mariadb/server/abi/server.h"
 #include "plugin/provider/mariadb/server/abi/structs.h"
 #include "plugin/provider/mariadb/server/abi/symbols.h"
-#include "plugin/provider/mariadb/server/applier/generated_table.h"
+#include "plugin/provider/mariadb/server/applier/edited_events.h"
 #include "plugin/provider/mariadb/server/checks/temporary.h"
 #include "plugin/provider/mariadb/server/session/session.h"
 #include "plugin/server/constants.h"

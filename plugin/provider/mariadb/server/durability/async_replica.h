@@ -3,6 +3,7 @@
 #ifndef LS_PROVIDER_MARIADB_SERVER_DURABILITY_ASYNC_REPLICA_H
 #define LS_PROVIDER_MARIADB_SERVER_DURABILITY_ASYNC_REPLICA_H
 
+#include "plugin/provider/mariadb/server/abi/structs.h"
 #include "plugin/provider/mariadb/server/abi/symbols.h"
 
 #include "wsrep/base/hash.h"
@@ -35,8 +36,8 @@ bool ls_async_replica_add_definition(void);
 
 /* Whether the server has the symbols, or the SQL service. Nothing below may be called otherwise. */
 bool ls_async_replica_known(void);
-/* Whether SQL takes the place of the symbols (replica_sql.h). The server then starts its replicas
- * in spite of ls_async_replica_hold(), and a position that is advanced needs a correction. */
+/* Whether SQL takes the place of the symbols (see below). The server then starts its replicas in
+ * spite of ls_async_replica_hold(), and a position that is advanced needs a correction. */
 bool ls_async_replica_is_by_sql(void);
 
 /* Keeps a starting server from starting its replication threads. Returns false if it will not
@@ -77,5 +78,27 @@ unsigned ls_async_replica_each_position(void (*fn)(void *ctx, struct ls_server_g
                                         void *ctx);
 /* Finds out whether only InnoDB holds the position, which then commits with the rows. */
 unsigned ls_async_replica_position_is_atomic(bool *out);
+
+/* ---- the same with SQL alone ---- */
+
+/* Does the work of the functions above with SQL alone, as on a node without patches.
+ *
+ * Such a node cannot keep the server from starting its replicas, and can change gtid_slave_pos in
+ * memory only while they are stopped. So a position is first only written to its table and noted.
+ * After a crash, a thread then stops the replicas, corrects the position, and starts them again. */
+
+/* Gets the GTID of a CREATE TABLE ... SELECT that a replica has just committed as a statement, and
+ * whose write-set lacks it. It is the only one in the binary log that follows a position. */
+bool ls_replica_sql_find_logged(struct ls_server_gtid *out);
+/* Whether the server has begun to accept clients, which it does after it has started its replicas.
+ * It waits a second for that. */
+bool ls_replica_sql_server_accepts(void);
+
+/* Whether a noted position is not yet in the server's memory. */
+bool ls_replica_sql_has_notes(void);
+/* Puts the noted positions into gtid_slave_pos. All replicas must be stopped. With `lowers`, one
+ * also replaces a later position. It interrupts every MASTER_GTID_WAIT(), which would block it.
+ * Returns the server's error number; 0: none. The notes stay after an error. */
+unsigned ls_replica_sql_correct(bool lowers);
 
 #endif

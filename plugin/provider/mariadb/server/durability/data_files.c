@@ -2,7 +2,7 @@
 #include "plugin/provider/mariadb/server/durability/data_files.h"
 
 #include "plugin/provider/mariadb/server/abi/server.h"
-#include "plugin/provider/mariadb/server/schema/file_names.h"
+#include "plugin/provider/mariadb/server/schema/frm_file.h"
 #include "plugin/provider/mariadb/server/session/session.h"
 
 #include <limits.h>

@@ -9,18 +9,21 @@
 #include "plugin/provider/mariadb/server/abi/slot_table.h"
 #include "plugin/provider/mariadb/server/abi/structs.h"
 #include "plugin/provider/mariadb/server/abi/symbols.h"
-#include "plugin/provider/mariadb/server/durability/redo_sql.h"
 #include "plugin/provider/mariadb/server/session/public_session.h"
+#include "plugin/provider/mariadb/server/sql/local_sql.h"
 #include "plugin/provider/mariadb/server/sql/own_session.h"
-#include "plugin/server/constants.h"
 
+#include "plugin/server/constants.h"
 #include "wsrep/base/logger.h"
 #include "wsrep/os/file.h"
 #include "wsrep/os/thread.h"
 
 #include <limits.h>
+#include <stdatomic.h>
+#include <stddef.h>
 #include <stdint.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #define ENGINE "InnoDB"
@@ -49,6 +52,114 @@ static struct {
 
 static const volatile unsigned *redo_block; /* innodb_log_write_ahead_size */
 static const char *const volatile *redo_dir;
+
+/* ---- the redo log without patches ---- */
+
+/* Controls InnoDB's redo log by SQL, on a node that may not use its symbols (patches.h). The
+ * storage engine must be up.
+ *
+ * The caller's connection is in the middle of a statement, so a thread asks. */
+
+#define SETTING "innodb_flush_log_at_trx_commit"
+
+struct job {
+    unsigned (*run)(struct ls_own_session *s, struct job *job);
+    unsigned before, error;
+};
+
+static void take_number(void *out, const struct ls_own_row *row)
+{
+    *(unsigned *)out = row->values[0] != NULL ? (unsigned)strtoul(row->values[0], NULL, 10) : 0;
+}
+
+static unsigned read_setting(struct ls_own_session *s, unsigned *out)
+{
+    return ls_own_session_query(s, "SELECT @@" SETTING, take_number, out);
+}
+
+static unsigned execute(struct ls_own_session *s, const char *text)
+{
+    return ls_own_session_query(s, text, NULL, NULL);
+}
+
+/* InnoDB can ignore FLUSH ENGINE LOGS at the value 0, so it gets 2 for the moment. If a user has
+ * set 0 in between, that is done again. */
+static unsigned write_log(struct ls_own_session *s, struct job *job)
+{
+    unsigned error = 0, after = 0;
+
+    while (error == 0 && after == 0) {
+        error = read_setting(s, &job->before);
+        const bool raises = error == 0 && job->before == 0;
+        if (raises) {
+            error = execute(s, "SET GLOBAL " SETTING " = IF(@@" SETTING " = 0, 2, @@" SETTING ")");
+        }
+        error = error == 0 ? execute(s, "FLUSH LOCAL ENGINE LOGS") : error;
+        error = error == 0 ? read_setting(s, &after) : error;
+        if (raises && after == 2) {
+            (void)execute(s, "SET GLOBAL " SETTING " = IF(@@" SETTING " = 2, 0, @@" SETTING ")");
+        }
+    }
+    return error;
+}
+
+static bool syncs(unsigned value)
+{
+    return value == LS_FLUSH_AT_PREPARE || value == LS_FLUSH_AT_BOTH;
+}
+
+static unsigned require_syncs(struct ls_own_session *s, struct job *job)
+{
+    const unsigned error = read_setting(s, &job->before);
+
+    return error != 0 || syncs(job->before) ? error : execute(s, "SET GLOBAL " SETTING " = 1");
+}
+
+static void *run_in_session(void *arg)
+{
+    struct job *job = arg;
+    struct ls_own_session s;
+
+    if (ls_own_session_open(&s)) {
+        job->error = job->run(&s, job);
+    }
+    ls_own_session_close(&s);
+    return NULL;
+}
+
+static unsigned run(struct job *job)
+{
+    static ls_mutex one_at_a_time = LS_MUTEX_STATIC;
+    ls_thread thread;
+
+    job->error = LS_ER_NOT_SUPPORTED_YET;
+    ls_mutex_lock(&one_at_a_time);
+    if (ls_own_session_known() && ls_thread_start(&thread, "ls-redo", run_in_session, job)) {
+        ls_thread_join(thread);
+    }
+    ls_mutex_unlock(&one_at_a_time);
+    return job->error;
+}
+
+/* Has InnoDB write all commits so far to its redo log, which the caller must then sync. Returns the
+ * server's error number; 0: none. */
+static unsigned redo_sql_write(void)
+{
+    return run(&(struct job){.run = write_log});
+}
+
+/* Sets innodb_flush_log_at_trx_commit to 1 unless it is 1 or 3. Returns whether that has changed it
+ * from the value in *before. */
+static bool redo_sql_require_syncs(unsigned long *before)
+{
+    struct job job = {.run = require_syncs};
+    const unsigned error = run(&job);
+
+    *before = job.before;
+    return error == 0 && !syncs(job.before);
+}
+
+/* ---- InnoDB's settings ---- */
 
 /* Checks the layout on the wsrep plugin, whose symbols every server with wsrep exports. */
 static bool layout_is_known(void)
@@ -265,7 +376,7 @@ bool ls_innodb_surely_syncs(const struct ls_innodb *innodb)
 static bool set_syncs(const struct ls_innodb *innodb, unsigned long *before)
 {
     if (is_by_sql(innodb)) {
-        return ls_redo_sql_require_syncs(before);
+        return redo_sql_require_syncs(before);
     }
     if (innodb->flush_at_commit == NULL) {
         return false;
@@ -337,7 +448,7 @@ static enum ls_rc sync_redo(const struct ls_innodb *innodb, struct ls_error *err
     char path[PATH_MAX];
 
     if (is_by_sql(innodb)) { /* a server without SQL writes each commit: see ls_mirror_open() */
-        const unsigned error = ls_own_session_known() ? ls_redo_sql_write() : 0;
+        const unsigned error = ls_own_session_known() ? redo_sql_write() : 0;
         if (error != 0) {
             return ls_error_set(err, LS_E_IO, "FLUSH ENGINE LOGS has failed with error %u", error);
         }
@@ -440,4 +551,33 @@ unsigned ls_innodb_flush_timeout(const struct ls_innodb *innodb)
     return innodb->flush_timeout != NULL ? *innodb->flush_timeout
            : ls_mirror_is_open()         ? ls_mirror_flush_timeout()
                                          : ASSUMED_SECONDS;
+}
+
+/* ---- the timer of flushes ---- */
+
+/* Changes InnoDB's setting in place. */
+
+#define SHORT_SECONDS 1
+
+static atomic_uint configured; /* 0: it is not shortened */
+
+void ls_flush_timer_shorten(const struct ls_innodb *innodb)
+{
+    volatile unsigned *timeout = (volatile unsigned *)innodb->flush_timeout;
+    unsigned seconds = ls_innodb_flush_timeout(innodb);
+
+    if (timeout != NULL && seconds > SHORT_SECONDS && ls_server_has_binlog() &&
+        __sync_bool_compare_and_swap(timeout, seconds, SHORT_SECONDS)) {
+        atomic_store(&configured, seconds);
+    }
+}
+
+void ls_flush_timer_restore(const struct ls_innodb *innodb)
+{
+    unsigned seconds = atomic_exchange(&configured, 0);
+
+    if (seconds != 0) {
+        __sync_bool_compare_and_swap((volatile unsigned *)innodb->flush_timeout, SHORT_SECONDS,
+                                     seconds);
+    }
 }

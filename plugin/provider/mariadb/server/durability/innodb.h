@@ -3,7 +3,6 @@
 #define LS_PROVIDER_MARIADB_SERVER_DURABILITY_INNODB_H
 
 #include "plugin/server/constants.h"
-
 #include "wsrep/base/error.h"
 
 #include <stddef.h>
@@ -74,5 +73,16 @@ bool ls_innodb_surely_syncs(const struct ls_innodb *innodb);
 void ls_innodb_require_syncs(const struct ls_innodb *innodb, const char *why);
 /* Does so if there is a binary log. For a server in which ls_binlog_watch() fails. */
 void ls_innodb_keep_order(const struct ls_innodb *innodb);
+
+/* ---- the timer of flushes ---- */
+
+/* Shortens innodb_flush_log_at_timeout to a second while a node with a binary log is paused.
+ *
+ * An rsync donor rotates its binary log in its pause, and the rotation waits for InnoDB's next
+ * flush. No commit causes one then, so the SST and the donor's clients would wait for the timer. */
+
+/* The server lets one pause run at a time. A SET GLOBAL between the two calls stands. */
+void ls_flush_timer_shorten(const struct ls_innodb *innodb);
+void ls_flush_timer_restore(const struct ls_innodb *innodb);
 
 #endif

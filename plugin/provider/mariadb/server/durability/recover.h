@@ -1,7 +1,8 @@
-/* Asks the storage engine for its position after a crash. */
+/* Asks the storage engine for its position after a crash, and for the last view. */
 #ifndef LS_PROVIDER_MARIADB_SERVER_DURABILITY_RECOVER_H
 #define LS_PROVIDER_MARIADB_SERVER_DURABILITY_RECOVER_H
 
+#include "gcomm/core/message.h"
 #include "wsrep/base/error.h"
 #include "wsrep/base/uuid.h"
 
@@ -26,5 +27,16 @@ enum ls_rc ls_recover_position(const char *dir, struct ls_gtid *out, struct ls_e
 bool ls_recover_storage_is_open(void);
 /* Whether the server has yet to accept connections. False where that is unknown. */
 bool ls_recover_server_is_starting(void);
+
+/* ---- the stored view ---- */
+
+/* Reads the last view that the server has stored in its database (contract 2.8). */
+
+/* Fills in the view of a lineage that has its position. Only while the storage engine is closed.
+ * If there is no such view, count stays 0 and the log says why. */
+void ls_stored_view_read(struct ls_lineage *l);
+/* The same from the query's output, which it changes: for each member a line with the cluster state
+ * UUID, view number, view seqno and member UUID, separated by tabs; then a line "end". */
+bool ls_stored_view_parse(char *text, struct ls_lineage *l);
 
 #endif

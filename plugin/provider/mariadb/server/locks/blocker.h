@@ -2,7 +2,7 @@
 #ifndef LS_PROVIDER_MARIADB_SERVER_LOCKS_BLOCKER_H
 #define LS_PROVIDER_MARIADB_SERVER_LOCKS_BLOCKER_H
 
-#include "plugin/provider/mariadb/server/session/client_address.h"
+#include "plugin/provider/mariadb/server/session/client_socket.h"
 
 struct ls_blocker {
     unsigned long id;

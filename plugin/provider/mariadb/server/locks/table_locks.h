@@ -71,4 +71,15 @@ void ls_table_locks_note_write(void);
  * where the locks cannot be read. */
 bool ls_table_locks_may_have_written(void);
 
+/* ---- LOCK TABLES on InnoDB ---- */
+
+/* Tells whether a session holds LOCK TABLES on a table of InnoDB, without reading the server's
+ * locks. The answer can miss a lock, so only speed may depend on it. */
+
+/* Call these when this thread has locked one of InnoDB's handlers, and when it unlocks one. */
+void ls_locked_handlers_add(const void *handler);
+void ls_locked_handlers_remove(const void *handler);
+
+bool ls_locked_handlers_exist(void);
+
 #endif

@@ -2,7 +2,7 @@
 #include "plugin/provider/mariadb/server/schema/definitions.h"
 
 #include "plugin/provider/mariadb/formats/frm.h"
-#include "plugin/provider/mariadb/server/schema/file_names.h"
+#include "plugin/provider/mariadb/server/schema/frm_file.h"
 
 #include "wsrep/base/hash.h"
 #include "wsrep/os/file.h"

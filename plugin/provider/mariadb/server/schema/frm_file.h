@@ -6,6 +6,8 @@
 
 #include "wsrep/base/hash.h"
 
+#include <stddef.h>
+
 #define LS_FRM_PATH_SIZE 1024
 
 enum { LS_FRM_NO_STAMP };
@@ -45,5 +47,12 @@ bool ls_frm_is_unreadable(const char *schema, const char *table);
 bool ls_frm_has_lost_trigger(const char *schema, const char *table, const char *trigger);
 /* Whether the table is known to have no .frm file. The names must need no encoding. */
 bool ls_frm_is_missing(const char *schema, const char *table);
+
+/* ---- the names of files ---- */
+
+/* Encodes the name of a schema or a table as the server does for its files. */
+
+/* Writes the file name for a name in UTF-8. Returns false if it has none, or that does not fit. */
+bool ls_file_name_encode(const char *name, char *out, size_t size);
 
 #endif

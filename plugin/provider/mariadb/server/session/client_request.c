@@ -6,10 +6,11 @@
 #include "plugin/provider/mariadb/server/abi/structs.h"
 #include "plugin/provider/mariadb/server/abi/symbols.h"
 #include "plugin/provider/mariadb/server/session/client_socket.h"
+#include "plugin/provider/mariadb/server/session/session.h"
 #include "plugin/provider/mariadb/server/session/statement_session.h"
 #include "plugin/provider/mariadb/server/sql/nested_sql.h"
-#include "plugin/server/constants.h"
 
+#include "plugin/server/constants.h"
 #include "wsrep/base/cursor.h"
 #include "wsrep/os/foreign.h"
 
@@ -106,4 +107,20 @@ bool ls_client_request_read(struct ls_client_request *out)
     out->text.at = (const char *)r.pos;
     out->text.len = strnlen(out->text.at, ls_reader_left(&r));
     return true;
+}
+
+/* ---- the text that is shown ---- */
+
+/* The process list copies the text under the connection's lock. */
+
+void ls_shown_text_replace(const struct ls_server_text *with)
+{
+    /* Without that symbol the text is a copy, which its owner frees. */
+    const struct ls_server_text *text = ls_symbols.query != NULL ? ls_session_text() : NULL;
+
+    if (text != NULL && ls_symbols.lock != NULL && ls_symbols.unlock != NULL) {
+        ls_symbols.lock(ls_server_connection());
+        *(struct ls_server_text *)text = *with;
+        ls_symbols.unlock(ls_server_connection());
+    }
 }

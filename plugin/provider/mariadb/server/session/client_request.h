@@ -1,6 +1,9 @@
-/* Reads the request of this thread's client, also if the server has refused it unread. */
+/* Reads the request of this thread's client, also if the server has refused it unread, and changes
+ * how it is shown. */
 #ifndef LS_PROVIDER_MARIADB_SERVER_SESSION_CLIENT_REQUEST_H
 #define LS_PROVIDER_MARIADB_SERVER_SESSION_CLIENT_REQUEST_H
+
+#include "plugin/provider/mariadb/server/abi/structs.h"
 
 #include "plugin/sql/lexer.h"
 
@@ -21,5 +24,13 @@ struct ls_client_request {
 /* Describes the request in *out, whose texts are valid until the server answers. Returns false if
  * the request is of another kind, or cannot be read. */
 bool ls_client_request_read(struct ls_client_request *out);
+
+/* ---- the text that is shown ---- */
+
+/* Changes the text that the server logs and shows for this thread's statement. What it has parsed
+ * stays. Without patches the text cannot be reached, and nothing happens. */
+
+/* The bytes end with a NUL, and must stay until they are replaced or the statement has ended. */
+void ls_shown_text_replace(const struct ls_server_text *with);
 
 #endif

@@ -4,8 +4,9 @@
 
 #include "plugin/provider/mariadb/server/abi/server.h"
 #include "plugin/provider/mariadb/server/abi/structs.h"
-#include "plugin/server/constants.h"
+#include "plugin/provider/mariadb/server/abi/symbols.h"
 
+#include "plugin/server/constants.h"
 #include "wsrep/os/address.h"
 #include "wsrep/os/foreign.h"
 #include "wsrep/os/hang_up.h"
@@ -14,6 +15,7 @@
 #include <stdatomic.h>
 #include <stddef.h>
 #include <stdint.h>
+#include <stdio.h>
 #include <string.h>
 
 static _Atomic size_t net_at; /* in any connection; 0: not found yet */
@@ -89,4 +91,42 @@ const void *ls_client_socket_packet(size_t *size)
 
     *size = has ? (size_t)(net.buffer_end - net.packet) : 0;
     return has ? net.packet : NULL;
+}
+
+/* ---- the address ---- */
+
+/* The server describes a connection for InnoDB's monitor, which is safe from another thread.
+ * thd_client_ip() is not: it reads the definer's context while a stored program runs. */
+
+static bool is_ip(const char *word, size_t length)
+{
+    return length < LS_CLIENT_IP_SIZE &&
+           (memchr(word, ':', length) != NULL ||
+            (strspn(word, "0123456789.") == length && memchr(word, '.', length) != NULL));
+}
+
+/* After the query's id come the host name and the address, where it has them, and then the user. */
+bool ls_client_address(void *connection, char out[LS_CLIENT_IP_SIZE])
+{
+    static const char marker[] = ", query id ";
+    char text[1024] = "";
+
+    out[0] = '\0';
+    const char *at = ls_symbols.describe != NULL
+                         ? strstr(ls_symbols.describe(connection, text, sizeof(text), 1), marker)
+                         : NULL;
+    if (at == NULL) {
+        return false;
+    }
+    at += strlen(marker);
+    for (int word = 0; word < 3; word++) {
+        size_t length = strcspn(at, " \n");
+
+        if (is_ip(at, length)) {
+            snprintf(out, LS_CLIENT_IP_SIZE, "%.*s", (int)length, at);
+            break;
+        }
+        at += length + (at[length] == ' ');
+    }
+    return true;
 }

@@ -1,4 +1,4 @@
-/* The socket of a client, which is this thread's unless another is named. */
+/* The socket and the address of a client, which is this thread's unless another is named. */
 #ifndef LS_PROVIDER_MARIADB_SERVER_SESSION_CLIENT_SOCKET_H
 #define LS_PROVIDER_MARIADB_SERVER_SESSION_CLIENT_SOCKET_H
 
@@ -24,5 +24,15 @@ bool ls_client_socket_has_answered(void);
 /* Returns the place of the last packet that the server has read, and the bytes from there to the
  * end of its buffer. NULL: the socket was not found. */
 const void *ls_client_socket_packet(size_t *size);
+
+/* ---- the address ---- */
+
+/* Reads the address from which a client has connected. */
+
+#define LS_CLIENT_IP_SIZE 48
+
+/* Writes the IP address of any thread's connection, which must not end meanwhile; "" if it has not
+ * used TCP. False: this server does not tell. */
+bool ls_client_address(void *connection, char out[LS_CLIENT_IP_SIZE]);
 
 #endif

@@ -2,6 +2,8 @@
 #ifndef LS_PROVIDER_MARIADB_SERVER_SESSION_CONNECTIONS_H
 #define LS_PROVIDER_MARIADB_SERVER_SESSION_CONNECTIONS_H
 
+#include "plugin/provider/mariadb/server/sql/own_session.h"
+
 #include <stddef.h>
 #include <stdint.h>
 
@@ -26,5 +28,15 @@ struct ls_refusals ls_connections_refused(void);
 void ls_connections_sample(void);
 /* Notes a refusal among the errors that the error hook sees. */
 void ls_connections_note_error(unsigned code, const char *text);
+
+/* ---- closing recent logins ---- */
+
+/* Closes the connections of clients that have logged in since some point, by SQL. */
+
+/* Finds the highest id of a connection. Returns the server's error number; 0: none. */
+unsigned ls_logins_last(struct ls_own_session *s, int64_t *id);
+/* Closes those with a higher id, and returns how many. It spares root on the socket, because
+ * mariadb-upgrade runs in such sessions just after a start. */
+size_t ls_logins_close_after(struct ls_own_session *s, int64_t id);
 
 #endif

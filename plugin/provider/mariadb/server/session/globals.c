@@ -3,18 +3,30 @@
 
 #include "plugin/provider/mariadb/server/abi/structs.h"
 #include "plugin/provider/mariadb/server/abi/symbols.h"
+#include "plugin/provider/mariadb/server/durability/recover.h"
 
 #include "gcomm/options/typed_value.h"
 #include "plugin/server/constants.h"
 #include "plugin/settings/rules.h"
+#include "plugin/settings/server_help.h"
+#include "plugin/settings/start_file.h"
+#include "wsrep/base/logger.h"
 #include "wsrep/base/options.h"
+#include "wsrep/os/clock.h"
+#include "wsrep/os/file.h"
 
+#include <inttypes.h>
+#include <limits.h>
 #include <stdarg.h>
+#include <stdatomic.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
+/* ---- setting variables ---- */
+
 #define STATEMENT_SIZE 4400
-#define NAME_SIZE 96
+constexpr size_t NAME_SIZE = 96;
 
 /* The server reads the value of each variable whose name passes. Those of replication take locks,
  * and crash it while it starts. */
@@ -124,4 +136,143 @@ unsigned ls_globals_set(struct ls_own_session *s, const char *name, const char *
         error = LS_ER_UNKNOWN_ERROR;
     }
     return error;
+}
+
+/* ---- the expiry of binary logs ---- */
+
+/* 31 years. The server takes no such value, so any SET GLOBAL meanwhile shows, also one of 0. */
+constexpr unsigned long SUSPENDED_S = 1000000000;
+
+static _Atomic unsigned long own_s; /* 0: it is not suspended */
+
+void ls_binlog_expiry_suspend(void)
+{
+    const struct ls_symbols *s = &ls_symbols;
+
+    if (s->binlog_expiry != NULL && s->has_binlog != NULL && *s->has_binlog && own_s == 0 &&
+        *s->binlog_expiry != 0) {
+        own_s = *s->binlog_expiry;
+        *s->binlog_expiry = SUSPENDED_S;
+    }
+}
+
+bool ls_binlog_expiry_is_suspended(void)
+{
+    return own_s != 0;
+}
+
+void ls_binlog_expiry_correct(json_t *values)
+{
+    if (own_s != 0) {
+        json_object_set_new(values, "binlog_expire_logs_seconds",
+                            json_sprintf("%lu", atomic_load(&own_s)));
+    }
+}
+
+static void note_count(void *is_some, const struct ls_own_row *row)
+{
+    *(bool *)is_some = row->values[0] != NULL && row->values[0][0] != '0';
+}
+
+/* PURGE would ignore that setting of MariaDB 11.4, so the next rotation must do the work then. */
+static bool waits_for_replicas(struct ls_own_session *s)
+{
+    bool waits = false;
+
+    (void)ls_own_session_query(s, "SELECT @@slave_connections_needed_for_purge", note_count,
+                               &waits);
+    return waits;
+}
+
+/* The session's own clock is not set. */
+static void purge(struct ls_own_session *s, unsigned long seconds)
+{
+    char text[96];
+
+    snprintf(text, sizeof(text), "PURGE BINARY LOGS BEFORE FROM_UNIXTIME(%" PRId64 ")",
+             ls_clock_wall_ms() / 1000 - (int64_t)seconds);
+    const unsigned error = ls_own_session_query(s, text, NULL, NULL);
+    if (error != 0) {
+        ls_info("Expired binary logs stay until the next rotation (error %u)", error);
+    }
+}
+
+void ls_binlog_expiry_resume(struct ls_own_session *s)
+{
+    if (own_s == 0) {
+        return;
+    }
+    if (*ls_symbols.binlog_expiry == SUSPENDED_S) {
+        *ls_symbols.binlog_expiry = own_s;
+    }
+    const unsigned long seconds = *ls_symbols.binlog_expiry;
+    if (s != NULL && seconds != 0 && !waits_for_replicas(s)) {
+        purge(s, seconds);
+    }
+    own_s = 0;
+}
+
+/* ---- the values of the option files ---- */
+
+constexpr size_t OUTPUT_MAX = 4 << 20;
+
+static bool has_ended(const char *output)
+{
+    return false;
+}
+
+/* The child touches none of this server's files. It then fails on the options of plugins that only
+ * mysql.plugin names, but has printed the values by then. */
+json_t *ls_file_values_read(const char *dir, const char *without)
+{
+    static const char *const options[] = {"--help", "--verbose", "--skip-log-bin",
+                                          "--datadir=/nonexistent"};
+    char output[PATH_MAX], *text = NULL;
+    const struct ls_recover_job job = {
+        options, sizeof(options) / sizeof(options[0]), "/dev/null", output, has_ended, without};
+    size_t size;
+
+    snprintf(output, sizeof(output), "%s/lockstep-options.txt", dir);
+    json_t *values = ls_recover_run(&job) >= 0 &&
+                             ls_file_read_small(output, OUTPUT_MAX, &text, &size, NULL) == LS_OK
+                         ? ls_server_help_values(text)
+                         : NULL;
+    (void)ls_file_unlink(output, NULL);
+    free(text);
+    return values;
+}
+
+/* The server derives two values only when it starts: a limit of InnoDB that no option gives, and
+ * the collation that character_set_collations puts in place of a character set's general one. */
+static bool is_derived(const json_t *values, const char *name, const char *value)
+{
+    const char *mapped = json_string_value(json_object_get(values, "character-set-collations"));
+    const char *rest = value + strcspn(value, "_");
+    char key[NAME_SIZE];
+
+    snprintf(key, sizeof(key), "%.*s=", (int)(rest - value), value);
+    if (strcmp(name, "collation_server") == 0) {
+        return strcmp(rest, "_general_ci") == 0 && mapped != NULL && strstr(mapped, key) != NULL;
+    }
+    return strcmp(name, "innodb_io_capacity_max") == 0 && strtoull(value, NULL, 10) >= UINT_MAX;
+}
+
+const char *ls_file_value(const json_t *values, const char *name)
+{
+    char option[NAME_SIZE];
+
+    snprintf(option, sizeof(option), "%s", ls_shared_argument_name(name));
+    for (char *at = option; (at = strchr(at, '_')) != NULL;) {
+        *at = '-';
+    }
+    const char *value = json_string_value(json_object_get(values, option));
+    if (value == NULL || is_derived(values, name, value)) {
+        return NULL;
+    }
+    if (value[0] == '\0') {
+        return strcmp(name, "time_zone") == 0         ? "SYSTEM"
+               : strcmp(name, "optimizer_trace") == 0 ? "enabled=off"
+                                                      : value;
+    }
+    return strcmp(value, "TRUE") == 0 ? "ON" : strcmp(value, "FALSE") == 0 ? "OFF" : value;
 }

@@ -3,7 +3,7 @@
 
 #include "plugin/provider/mariadb/server/abi/server.h"
 #include "plugin/provider/mariadb/server/abi/symbols.h"
-#include "plugin/provider/mariadb/server/applier/hidden_error.h"
+#include "plugin/provider/mariadb/server/applier/apply_failure.h"
 #include "plugin/provider/mariadb/server/locks/table_locks.h"
 #include "plugin/provider/mariadb/server/session/session.h"
 #include "plugin/server/constants.h"

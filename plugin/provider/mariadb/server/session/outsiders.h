@@ -8,7 +8,7 @@
  * does replicate from init_connect. It is cheap enough for each row. */
 bool ls_outsiders_include_me(void);
 /* Returns true, and sets the client's error, if such a connection is about to change a row of a
- * permanent table through this handler. The hook must then fail as for row_faults.h. */
+ * permanent table through this handler. The hook must then fail as for write_faults.h. */
 bool ls_outsiders_refuse_row(const void *handler);
 /* For a node without patches: returns the error for such a connection that locks a table of this
  * database for writing, or NULL. user: the name that the server gives it. */

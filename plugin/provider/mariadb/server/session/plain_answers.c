@@ -6,11 +6,10 @@
 #include "plugin/provider/mariadb/server/abi/symbols.h"
 #include "plugin/provider/mariadb/server/session/client_text.h"
 #include "plugin/provider/mariadb/server/session/description.h"
-#include "plugin/provider/mariadb/server/session/replayed_statement.h"
 #include "plugin/provider/mariadb/server/session/session.h"
 #include "plugin/provider/mariadb/server/sql/local_sql.h"
-#include "plugin/server/constants.h"
 
+#include "plugin/server/constants.h"
 #include "wsrep/base/alloc.h"
 #include "wsrep/base/logger.h"
 

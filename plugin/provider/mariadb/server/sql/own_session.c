@@ -5,7 +5,7 @@
 #include "plugin/provider/mariadb/server/abi/server.h"
 #include "plugin/provider/mariadb/server/abi/structs.h"
 #include "plugin/provider/mariadb/server/abi/symbols.h"
-#include "plugin/provider/mariadb/server/schema/absent_table.h"
+#include "plugin/provider/mariadb/server/schema/table_files.h"
 #include "plugin/server/constants.h"
 
 #include "wsrep/os/thread.h"

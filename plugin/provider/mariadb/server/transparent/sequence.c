@@ -11,8 +11,8 @@
 #include "plugin/provider/mariadb/server/abi/symbols.h"
 #include "plugin/provider/mariadb/server/schema/open_table.h"
 #include "plugin/provider/mariadb/server/transparent/transparent.h"
-#include "plugin/server/constants.h"
 
+#include "plugin/server/constants.h"
 #include "wsrep/os/clock.h"
 #include "wsrep/os/foreign.h"
 #include "wsrep/os/thread.h"
@@ -333,4 +333,21 @@ void ls_sequence_call_locally(struct ls_sequence *s)
     align(s);
     (void)call(s);
     unlock(s);
+}
+
+/* ---- statement texts ---- */
+
+void ls_annotations_discard(void)
+{
+    const struct ls_symbols *s = &ls_symbols;
+    void *connection = ls_transparent_is_on() ? ls_server_connection() : NULL;
+
+    if (connection == NULL || s->empty_statement_cache == NULL || s->row_cache == NULL ||
+        s->cache_size == NULL || ls_server_has_binlog()) {
+        return;
+    }
+    void *cache = s->row_cache(connection, false);
+    if (cache != NULL && s->cache_size(cache) > 0) {
+        s->empty_statement_cache(connection);
+    }
 }
