@@ -164,9 +164,9 @@ int wsrep_loader(wsrep_t *self)
 /* Optional exported symbols that call into the provider (contract 1.9): wsrep_certify_v1, and the
  * config service, which shows the options as typed parameters. */
 
-static wsrep_status_t wsrep_certify_v1(wsrep_t *self, wsrep_conn_id_t conn,
-                                       wsrep_ws_handle_t *handle, uint32_t flags,
-                                       wsrep_trx_meta_t *meta, const wsrep_seq_cb_t *seq_cb)
+wsrep_status_t wsrep_certify_v1(wsrep_t *self, wsrep_conn_id_t conn, wsrep_ws_handle_t *handle,
+                                uint32_t flags, wsrep_trx_meta_t *meta,
+                                const wsrep_seq_cb_t *seq_cb)
 {
     if (ls_node_of(self)->restore != NULL) {
         return self->certify(self, conn, handle, flags, meta);
@@ -240,12 +240,12 @@ static wsrep_status_t get_parameters(wsrep_t *self, wsrep_get_parameters_cb_t ca
     return call.rc;
 }
 
-static int wsrep_init_config_service_v1(wsrep_config_service_v1_t *service)
+int wsrep_init_config_service_v1(wsrep_config_service_v1_t *service)
 {
     service->get_parameters = get_parameters;
     return 0;
 }
 
-static void wsrep_deinit_config_service_v1(void)
+void wsrep_deinit_config_service_v1(void)
 {
 }
