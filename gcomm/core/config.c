@@ -44,6 +44,8 @@
 #define FORMAT_PLAN 5
 #define FORMAT_WRITER 8
 #define FORMAT_OTHER_ENGINES 9
+#define FORMAT_TIEBREAKER 10 /* ls_missing.votes */
+#define FORMAT_STALLED 10
 
 /* Returns the member without the flags that this format lacks. */
 static struct ls_member member_at_format(const struct ls_member *m, uint16_t format)
@@ -66,7 +68,7 @@ static struct ls_member member_at_format(const struct ls_member *m, uint16_t for
         known.asks_replica = 0;
         memset(known.site, 0, sizeof(known.site));
     }
-    if (format < LS_FORMAT_STALLED) {
+    if (format < FORMAT_STALLED) {
         known.stalled = 0;
     }
     return known;
@@ -230,9 +232,8 @@ static void put_missing(const struct ls_config *c, struct ls_writer *w)
         ls_put_bytes(w, m->id.b, sizeof(m->id.b));
         ls_put_u8(w, m->absence);
         ls_put_u8(w, m->weight);
-        ls_put_u8(w,
-                  (uint8_t)((m->no_data ? MEMBER_NO_DATA : 0) | (placed ? MEMBER_PLACED : 0) |
-                            (m->votes && c->format >= LS_FORMAT_TIEBREAKER ? MISSING_VOTES : 0)));
+        ls_put_u8(w, (uint8_t)((m->no_data ? MEMBER_NO_DATA : 0) | (placed ? MEMBER_PLACED : 0) |
+                               (m->votes && c->format >= FORMAT_TIEBREAKER ? MISSING_VOTES : 0)));
         ls_put_str(w, m->name);
         ls_put_str(w, m->addr);
         if (placed) {
@@ -247,7 +248,7 @@ static bool get_missing(struct ls_reader *r, struct ls_config *c)
     enum ls_absence last =
         c->format >= FORMAT_INCONSISTENT ? LS_ABSENCE_INCONSISTENT : LS_ABSENCE_OUTAGE;
     uint8_t known = MEMBER_NO_DATA | (c->format >= FORMAT_REPLICAS ? MEMBER_PLACED : 0) |
-                    (c->format >= LS_FORMAT_TIEBREAKER ? MISSING_VOTES : 0);
+                    (c->format >= FORMAT_TIEBREAKER ? MISSING_VOTES : 0);
 
     if (c->format < FORMAT_EXPECTED || count == 0 || count > LS_MAX_MEMBERS - c->count) {
         return false;

@@ -15,14 +15,13 @@
 /* The cluster formats that this release writes (rule 27, versions): its own, and that of the
  * release before. Older ones are only decoded. Read docs/internals/formats.md before you add one.
  */
-#define LS_RECORD_FORMAT 10
-#define LS_RECORD_FORMAT_LOWEST 9
+#define LS_RECORD_FORMAT 11
+#define LS_RECORD_FORMAT_LOWEST 10
+/* The gate of all that format 11 adds. The release that introduces 12 deletes it. */
+#define LS_FORMAT_11 11
 /* The first with ls_cluster_plan.transparent_since. Only decoders need it, of the log and of an
  * archive. */
 #define LS_FORMAT_TRANSPARENT 8
-#define LS_FORMAT_TIEBREAKER 10 /* the first with ls_missing.votes */
-#define LS_FORMAT_STALLED 10    /* the first with ls_member.stalled */
-#define LS_FORMAT_LIMITED 10    /* the first with LS_WRITE_ABILITY_LIMITED */
 
 #define LS_MAX_MEMBERS 32
 #define LS_MAX_REMOVED 128
@@ -167,7 +166,7 @@ enum ls_move_reason {
     LS_MOVE_STALLED = 7,
     LS_MOVE_PREFERRED = 8,
     LS_MOVE_UNCHECKED = 9,
-    LS_MOVE_LIMITED = 10, /* from LS_FORMAT_LIMITED on */
+    LS_MOVE_LIMITED = 10,
 };
 #define LS_MOVE_MAX LS_MOVE_LIMITED
 

@@ -5,16 +5,9 @@
 
 static const char *const names[] = {"", "convert", "refuse", "keep"};
 
-enum ls_engine_policy ls_engine_policy_in_force(enum ls_engine_policy chosen, bool is_transparent,
-                                                unsigned format)
+enum ls_engine_policy ls_engine_policy_in_force(enum ls_engine_policy chosen)
 {
-    if (chosen != LS_ENGINES_UNSET) {
-        return chosen;
-    }
-    if (format >= LS_FORMAT_REFUSED_ENGINES) {
-        return LS_ENGINES_REFUSE;
-    }
-    return is_transparent ? LS_ENGINES_CONVERT : LS_ENGINES_KEEP;
+    return chosen != LS_ENGINES_UNSET ? chosen : LS_ENGINES_REFUSE;
 }
 
 const char *ls_engine_policy_name(enum ls_engine_policy value)

@@ -4,10 +4,6 @@
 #define LS_CORE_ENGINE_POLICY_H
 
 #define LS_OTHER_ENGINES_OPTION "cluster.other_engines"
-/* The first that refuses by default, and refuses writes too. */
-#define LS_FORMAT_REFUSED_ENGINES 10
-/* lockstep_format_enables has these words if the raise to that format begins the refusal. */
-#define LS_REFUSED_ENGINES_TEXT "the refusal of writes outside InnoDB"
 
 /* The numbers are in the log. */
 enum ls_engine_policy {
@@ -17,10 +13,8 @@ enum ls_engine_policy {
     LS_ENGINES_KEEP = 3,
 };
 
-/* Returns the value in force at this cluster format. Below LS_FORMAT_REFUSED_ENGINES it follows
- * cluster.transparent while none is chosen. */
-enum ls_engine_policy ls_engine_policy_in_force(enum ls_engine_policy chosen, bool is_transparent,
-                                                unsigned format);
+/* Returns the chosen value, or the default if none is chosen. */
+enum ls_engine_policy ls_engine_policy_in_force(enum ls_engine_policy chosen);
 
 /* Returns the option's word for a value, or "" for LS_ENGINES_UNSET. */
 const char *ls_engine_policy_name(enum ls_engine_policy value);

@@ -134,7 +134,8 @@ void ls_expected_follow(const struct ls_config *before, struct ls_config *next,
             }
         }
     }
-    if (next->format < LS_FORMAT_TIEBREAKER || !ls_uuid_equal(&before->epoch_id, &next->epoch_id)) {
+    /* A node that an earlier release has left behind knows no tiebreaker (rule 27). */
+    if (ls_config_is_outdated(next) || !ls_uuid_equal(&before->epoch_id, &next->epoch_id)) {
         end_votes(next);
     }
     take_returns(next, is_new);

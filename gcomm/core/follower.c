@@ -426,9 +426,7 @@ void core_follower_send_ack(struct ls_core *c, const struct ls_uuid *to,
                   (c->params.unwilling || core_placement_declines(c) ? LS_ACK_UNWILLING : 0) |
                   (c->params.low_on_space ? LS_ACK_LOW_ON_SPACE : 0) |
                   (core_early_vote_is_offered(c) ? LS_ACK_IN_SST : 0) |
-                  (c->params.stalled && c->latest.format >= LS_FORMAT_STALLED ? LS_ACK_STALLED
-                                                                              : 0) |
-                  (c->me.reader ? LS_ACK_READER : 0));
+                  (c->params.stalled ? LS_ACK_STALLED : 0) | (c->me.reader ? LS_ACK_READER : 0));
     m->u.ack.pos = *pos;
     m->u.ack.applied = c->applied;
     m->u.ack.commit = c->commit;

@@ -40,7 +40,7 @@ enum ls_msg_type {
 
 enum ls_write_ability_flag {
     LS_WRITE_ABILITY_CHECKED = 1,   /* a proxy checks the sender */
-    LS_WRITE_ABILITY_LIMITED = 128, /* see ls_core_params; only from LS_FORMAT_LIMITED on */
+    LS_WRITE_ABILITY_LIMITED = 128, /* see ls_core_params */
 };
 /* The other bits are the sender's ls_sync_grade(). */
 #define LS_WRITE_ABILITY_GRADE_SHIFT 1
@@ -291,7 +291,7 @@ enum ls_ack_flag {
     LS_ACK_READER = 32,
     /* No acknowledgement: `pos` is written, but not synced (rule 57, early commit). */
     LS_ACK_WRITTEN = 64,
-    LS_ACK_STALLED = 128, /* see ls_core_params; from LS_FORMAT_STALLED on */
+    LS_ACK_STALLED = 128, /* see ls_core_params */
 };
 
 #endif

@@ -372,7 +372,7 @@ static bool change_stalls(const struct ls_core *c, struct ls_config *next)
 {
     bool changed = false;
 
-    for (uint32_t i = 0; next->format >= LS_FORMAT_STALLED && i < next->count; i++) {
+    for (uint32_t i = 0; i < next->count; i++) {
         struct ls_member *m = &next->members[i];
         const struct peer *p = core_peers_find(c, &m->id);
         const uint8_t before = m->stalled;

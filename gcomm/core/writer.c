@@ -59,7 +59,7 @@ static void tell(struct ls_core *c)
 
     note(c, own, value, checked);
     own->sync_grade = c->params.sync_grade;
-    own->limited = c->params.limited != 0 && c->latest.format >= LS_FORMAT_LIMITED;
+    own->limited = c->params.limited != 0;
     for (uint32_t i = 0; i < c->peer_count; i++) {
         struct peer *p = &c->peers[i];
 
@@ -291,8 +291,7 @@ static struct ls_writer_node describe(struct ls_core *c, const struct ls_config 
         .write_ability_us = c->now_us - s->since_us,
         .checked_us = s->known ? c->now_us - s->checked_since_us : 0,
         .preferred = config->plan.writer[0] != '\0' && strcmp(m->name, config->plan.writer) == 0,
-        .limited = s->limited && config->format >= LS_FORMAT_LIMITED &&
-                   config->plan.transparent_since != 0,
+        .limited = s->limited && config->plan.transparent_since != 0,
         .sync_grade = s->sync_grade,
         .joined_index = writer_restarts ? m->joined_index : 0,
         .leads = self,

@@ -186,7 +186,7 @@ enum ls_rc ls_engine_connect(struct ls_engine *e, const char *const *peers, size
 /* Waits until this node is in a primary component, and logs progress. Returns LS_E_TIMEOUT, or
  * LS_E_CLOSED if the node was refused (err has the reason). timeout_us < 0: no limit. */
 enum ls_rc ls_engine_wait_primary(struct ls_engine *e, int64_t timeout_us, struct ls_error *err);
-#define LS_ADVICE_SIZE 360
+#define LS_ADVICE_SIZE 400
 /* Gets advice for the operator if that wait fails, worded as the end of a log line. */
 void ls_engine_get_advice(struct ls_engine *e, char out[LS_ADVICE_SIZE]);
 /* Whether waiting is probably futile: no peer accepts this node's connection, and at least one

@@ -8,7 +8,7 @@ void ls_engine_send_hint(struct ls_engine *e, uint64_t value)
     struct ls_core_status st;
 
     ls_core_get_status(e->core, &st);
-    if (st.config == NULL || st.config->format < LS_FORMAT_HINTS) {
+    if (st.config == NULL) {
         return;
     }
     for (size_t i = 0; i < e->peer_count; i++) {

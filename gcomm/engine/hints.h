@@ -5,12 +5,9 @@
 
 #include <stdint.h>
 
-#define LS_FORMAT_HINTS 10 /* the first at which all members know LS_FRAME_HINT */
-
 struct ls_engine;
 
-/* Sends it to each connected member with data. Below LS_FORMAT_HINTS it does nothing. [loop]
- * callbacks only. */
+/* Sends it to each connected member with data. [loop] callbacks only. */
 void ls_engine_send_hint(struct ls_engine *e, uint64_t value);
 
 #endif

@@ -7,9 +7,10 @@
 #include <stdio.h>
 
 #define WAYS_OUT                                                                                   \
-    "Either stop all nodes, upgrade them and start them again. Or run Lockstep 0.7.0 on all "      \
-    "nodes, this one too, run 'lockstepctl upgrade-format', and then upgrade node by node"
-static_assert(LS_RECORD_FORMAT_LOWEST == 9, "WAYS_OUT names the release of that format");
+    "Either stop all nodes, upgrade them and start them again. Or run Lockstep 0.8.0 on all "      \
+    "nodes, this one too (0.7.0 first, below format 9), run 'lockstepctl upgrade-format', and "    \
+    "then upgrade node by node"
+static_assert(LS_RECORD_FORMAT_LOWEST == 10, "WAYS_OUT names the release of that format");
 
 /* Returns that configuration, or NULL. The entry that raises the format may yet be truncated. */
 static const struct ls_config *find_outdated(const struct ls_core_status *st)
@@ -49,7 +50,7 @@ bool engine_old_release_is_near(const struct ls_engine *e, char why[LS_ADVICE_SI
                  "release. " WAYS_OUT,
                  outdated->format, addr);
     } else {
-        snprintf(why, LS_ADVICE_SIZE, "%.64s runs a release before 0.7.0. " WAYS_OUT, addr);
+        snprintf(why, LS_ADVICE_SIZE, "%.64s runs a release before 0.8.0. " WAYS_OUT, addr);
     }
     return true;
 }

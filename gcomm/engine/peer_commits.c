@@ -40,8 +40,7 @@ static const struct ls_config *config_to_ask(struct ls_engine *e)
     struct ls_core_status st;
 
     ls_core_get_status(e->core, &st);
-    return !e->left && e->peer_commits.position != NULL && st.config != NULL &&
-                   st.config->format >= LS_FORMAT_PEER_COMMITS
+    return !e->left && e->peer_commits.position != NULL && st.config != NULL && st.config->count > 0
                ? st.config
                : NULL;
 }
@@ -51,7 +50,7 @@ static bool is_asked(const struct ls_engine *e, const struct ls_member *m)
     return !m->no_data && !ls_uuid_equal(&m->id, &e->identity.id);
 }
 
-/* A peer of an earlier release would take the question for an error. */
+/* Returns the connected process of this member, or NULL. */
 static struct engine_peer *peer_of(struct ls_engine *e, const struct ls_member *m)
 {
     struct engine_peer *p = engine_peers_find(e, &m->id);

@@ -6,8 +6,6 @@
 
 #include <stdatomic.h>
 
-#define LS_FORMAT_PEER_COMMITS 10 /* the first whose members all know the question */
-
 struct ls_engine;
 struct engine_peer;
 

@@ -32,7 +32,7 @@
  * 4fc6e78 ignores the bytes from 176 on and writes zeros, 0a71a58 those from 200 on,
  * 983d4120 those from 224 on, 9404e66b those from 368 on, and e467087f those from 433 on.
  *
- * Formats 1 to 9 have the same layout. The file's format is one less than the cluster's, so that a
+ * Formats 1 to 10 have the same layout. The file's format is one less than the cluster's, so that a
  * release which cannot read the log beside it refuses to start and leaves that log alone.
  *
  * A slot lies in one sector of common disks, and in one page: a killed process never leaves part of

@@ -17,12 +17,16 @@
 #include "wsrep/os/process.h"
 
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #define PROBE_US 2000000
 #define OLD_RELEASE_US (LS_NET_PAUSE_REFUSED_US + 2000000) /* it is dialled again before that */
-/* Releases up to 0.7.0 begin their refusal of a newer node so, and send it no HELLO. */
+/* A node sends no HELLO to one with which it has no version in common, so only its refusal says
+ * which of them is older. Releases up to 0.7.0 begin it with the first text. The second goes on
+ * with the refused node's versions. */
 #define OLD_REFUSAL "no common protocol version"
+#define VERSIONS_REFUSAL "the protocol versions differ: one node supports "
 
 static void refuse(struct conn *c, uint8_t code, const char *text)
 {
@@ -482,6 +486,18 @@ static void note_old_release(const struct conn *c, uint16_t port)
     net->old_release_until_us = ls_clock_us() + OLD_RELEASE_US;
 }
 
+/* Whether the node that has sent this refusal speaks only versions below those of this node. */
+static bool is_refusal_of_older(const struct ls_net *net, const char *text)
+{
+    if (strncmp(text, VERSIONS_REFUSAL, strlen(VERSIONS_REFUSAL)) != 0) {
+        return strncmp(text, OLD_REFUSAL, strlen(OLD_REFUSAL)) == 0;
+    }
+    const char *theirs = strstr(text, "the other ");
+    const char *newest = theirs != NULL ? strstr(theirs, " to ") : NULL;
+
+    return newest != NULL && strtoul(newest + strlen(" to "), NULL, 10) < net->lowest_version;
+}
+
 /* Checks version, cluster name and UUID. False: the connection was refused and closed. A node that
  * lacks the cluster's format may connect: it has to learn the epoch, or it would form a primary
  * component with other old nodes. The leader refuses to admit it (rule 27). */
@@ -498,8 +514,7 @@ static bool check_hello(struct conn *c, const struct ls_hello *h)
     }
     if (h->version_min > LS_WIRE_VERSION_MAX || h->version_max < net->lowest_version) {
         snprintf(text, sizeof(text),
-                 "the protocol versions differ: one node supports %u to %u, the other %u to %u. "
-                 "Upgrade the older node",
+                 VERSIONS_REFUSAL "%u to %u, the other %u to %u. Upgrade the older node",
                  (unsigned)h->version_min, (unsigned)h->version_max, net->lowest_version,
                  LS_WIRE_VERSION_MAX);
     } else if (strcmp(h->cluster, net->cluster) != 0) {
@@ -730,8 +745,7 @@ static void handle_refused(struct conn *c, const uint8_t *body, size_t size)
         }
         c->dropped = true; /* an early retry would be refused too */
     }
-    if (code == LS_REFUSED_OTHER && strncmp(text, OLD_REFUSAL, strlen(OLD_REFUSAL)) == 0 &&
-        c->endpoint != NULL &&
+    if (code == LS_REFUSED_OTHER && is_refusal_of_older(c->net, text) && c->endpoint != NULL &&
         ((c->endpoint->sources | c->endpoint->named) & ~(unsigned)SOURCE_GOSSIP) != 0) {
         note_old_release(c, 0);
     }

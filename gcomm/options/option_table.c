@@ -160,10 +160,10 @@ const struct ls_option_def ls_provider_option_defs[] = {
     {"socket.transition", LS_OPT_BOOL, QUIET, "no", ANY},
     {"writer.disabled_file", LS_OPT_STRING, QUIET, LS_DISABLED_FILE, ANY},
     {"writer.stall_timeout", LS_OPT_PERIOD, DYN | QUIET, "PT3S", RANGE(1, 86400)},
-    {"cluster.format", LS_OPT_INT, QUIET, "10", RANGE(9, 10)},
+    {"cluster.format", LS_OPT_INT, QUIET, "11", RANGE(10, 11)},
     {"cluster.bootstrap_expect", LS_OPT_INT, QUIET, "0", RANGE(0, LS_MAX_MEMBERS)},
     {"cluster.wait_arbitrator", LS_OPT_BOOL, QUIET, "yes", ANY},
-    {"cluster.raise_format", LS_OPT_INT, TRIGGER, NULL, RANGE(9, 10)},
+    {"cluster.raise_format", LS_OPT_INT, TRIGGER, NULL, RANGE(10, 11)},
     {"cluster.fence", LS_OPT_STRING, DYN | QUIET, "off", ANY},
     {"cluster.site", LS_OPT_STRING, TRIGGER, NULL, ANY},
     {"cluster.take_over", LS_OPT_STRING, TRIGGER, NULL, ANY},
@@ -203,7 +203,7 @@ const struct ls_option_def ls_provider_option_defs[] = {
     {"ack.level", LS_OPT_ENUM, DYN | QUIET, "majority", ONE_OF("majority|all|applied")},
 };
 
-static_assert(LS_RECORD_FORMAT_LOWEST == 9 && LS_RECORD_FORMAT == 10, "the options cluster.*");
+static_assert(LS_RECORD_FORMAT_LOWEST == 10 && LS_RECORD_FORMAT == 11, "the options cluster.*");
 
 const size_t ls_provider_option_count =
     sizeof(ls_provider_option_defs) / sizeof(ls_provider_option_defs[0]);

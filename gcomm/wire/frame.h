@@ -21,8 +21,8 @@
 #include <stdint.h>
 
 /* What this build speaks; docs/internals/formats.md says how to change it. */
-#define LS_WIRE_VERSION_MIN 9
-#define LS_WIRE_VERSION_MAX 10
+#define LS_WIRE_VERSION_MIN 10
+#define LS_WIRE_VERSION_MAX 11
 #define LS_FRAME_VERSION 1 /* of greetings, refusals and signals, for ever */
 
 #define LS_FRAME_HEADER_SIZE 24
@@ -52,11 +52,11 @@ enum ls_frame_type {
     /* 81 to 88: sst/transport/channel.h */
     LS_FRAME_PERIOD = 89, /* of the leader's beats, in microseconds; 0: they have ended */
     LS_FRAME_URGENT = 90, /* the leader is to send its batch now */
-    /* gcomm/engine/peer_commits.h, from cluster format 10 on */
+    /* gcomm/engine/peer_commits.h */
     LS_FRAME_ASK_COMMITTED = 91, /* a question's number */
     LS_FRAME_COMMITTED = 92,     /* the last seqno that the sender has committed */
     LS_FRAME_COMMITTED_BY = 93,  /* the question that the last COMMITTED answers */
-    LS_FRAME_HINT = 94,          /* from version 10 on, for the provider (gcomm/engine/hints.h) */
+    LS_FRAME_HINT = 94,          /* for the provider (gcomm/engine/hints.h) */
 };
 
 struct ls_frame {

@@ -344,7 +344,7 @@ static enum ls_rc create_engine(struct ls_provider *p, const struct ls_provider_
     }
     ls_outcome_load(p);
     fill_engine_options(p, s, cluster_name, &o);
-    rc = ls_log_key_check_start(s, o.data_dir, err);
+    rc = ls_log_key_check_start(s, err);
     rc = rc != LS_OK ? rc : ls_engine_create(&o, state, &e, err);
     if (rc != LS_OK) {
         return rc;

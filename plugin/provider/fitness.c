@@ -193,7 +193,7 @@ void ls_fitness_tick(struct ls_provider *p)
     struct ls_fitness_sample s = {.now_us = now_us,
                                   .refuses_writes = ls_server_is_read_only() ||
                                                     ls_server_rejects_queries() ||
-                                                    ls_restrictions_write_obstacle(p) != NULL,
+                                                    ls_restrictions_write_obstacle() != NULL,
                                   .applied = ls_monitor_position(&p->apply_order),
                                   .delivered = atomic_load(&p->delivered_seqno),
                                   .queue = ls_queue_length(&p->queue)};

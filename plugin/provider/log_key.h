@@ -4,9 +4,7 @@
 
 #include "gcomm/options/provider_options.h"
 
-/* log_dir has the node's identity. A member of a cluster in an older format only gets a warning, so
- * that a rolling upgrade can finish. */
-enum ls_rc ls_log_key_check_start(const struct ls_provider_settings *s, const char *log_dir,
-                                  struct ls_error *err);
+/* Fails if the server can encrypt tables, and the log has neither a key nor log.encrypt=no. */
+enum ls_rc ls_log_key_check_start(const struct ls_provider_settings *s, struct ls_error *err);
 
 #endif

@@ -21,16 +21,12 @@ enum ls_ability {
     LS_CAN_CONVERT_ENGINES = 1 << 9,
 };
 
-/* No ability, but announced beside them: its server lacks no setting of needed_settings.h. */
-#define LS_HAS_NEEDED_SETTINGS (1U << 30)
-
 #define LS_ABILITIES_OF_SWITCH                                                                     \
     (LS_CAN_SHARE_IDS | LS_CAN_SHARE_LOCKS | LS_CAN_SHARE_SEQUENCES | LS_CAN_SHARE_EVENTS |        \
      LS_CAN_CONVERT_ENGINES)
 #define LS_ABILITIES_ALL (((unsigned)LS_CAN_CONVERT_ENGINES << 1) - 1)
-/* No ability, but sent with them: the operator has chosen cluster.transparent=no on that node. */
-#define LS_DECLINES_SWITCH (1U << 31)
-/* Likewise: it can generate consecutive ids, but counts in steps now. */
+/* No ability, but sent with them: the node can generate consecutive ids, but counts in steps now.
+ * Release 0.8.0 also sets the bits 30 and 31, which are ignored. */
 #define LS_COUNTS_IN_STEPS (1U << 29)
 
 struct ls_ability_text {

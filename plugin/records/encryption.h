@@ -3,9 +3,6 @@
 #ifndef LS_RECORDS_ENCRYPTION_H
 #define LS_RECORDS_ENCRYPTION_H
 
-/* The first cluster format in which a node that has been a member must have that key too. */
-#define LS_FORMAT_LOG_KEY 10
-
 /* False only for a value that means off. NULL is an option without a value. */
 bool ls_setting_is_on(const char *value);
 /* The name is in lower case, with "-". A key management plugin is enough, since with it any table

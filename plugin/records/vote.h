@@ -27,9 +27,6 @@ uint64_t ls_vote_of_error(const void *text, size_t size);
  * length. */
 size_t ls_vote_hidden_text(unsigned error, char out[LS_VOTE_HIDDEN_SIZE]);
 
-/* From this format on, a value can name a failure in place of hashing its text. */
-#define LS_FORMAT_NAMED_FAILURES 10
-
 struct ls_vote_failure {
     unsigned error;    /* the server's number, below 65536 */
     bool is_local;     /* it says nothing about the data, and never counts against a success */

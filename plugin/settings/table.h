@@ -2,9 +2,6 @@
 #ifndef LS_SETTINGS_TABLE_H
 #define LS_SETTINGS_TABLE_H
 
-/* From this cluster format on, every node that can ever join follows the table. */
-#define LS_FORMAT_SHARED_SETTINGS 10
-
 #define LS_SHARED_TABLE "lockstep_settings" /* in the schema mysql */
 #define LS_SHARED_CREATE                                                                           \
     "CREATE TABLE IF NOT EXISTS mysql." LS_SHARED_TABLE " (name VARCHAR(64) NOT NULL PRIMARY KEY," \

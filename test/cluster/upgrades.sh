@@ -8,8 +8,8 @@ without_read_wait
 
 # shellcheck disable=SC2034 # the tests read them
 {
-    PREVIOUS=e467087f # the release whose format this one speaks
-    WAYS_OUT="stop all nodes, upgrade them and start them again.*run Lockstep 0.7.0 on all nodes.*lockstepctl upgrade-format"
+    PREVIOUS=a5b87ebf # 0.8.0, the release whose format this one speaks
+    WAYS_OUT="stop all nodes, upgrade them and start them again.*run Lockstep 0.8.0 on all nodes.*lockstepctl upgrade-format"
     built=$(dirname "$ARBITRATOR")
 }
 
@@ -60,4 +60,13 @@ swap() {
     load_stop "$load"
     expect "node$node is back by IST" came_back_by_ist "$node"
     expect "and has every acknowledged row" nothing_lost "$load" "$node" t.k
+}
+
+# changes NODE: DDL, an account, and rows with a sequence and a generated column, from that node. Call it once after a swap.
+changes() {
+    local db=d$round
+    must sql "$1" "CREATE DATABASE $db; USE $db; CREATE USER $db IDENTIFIED BY 'secret'; CREATE SEQUENCE s;
+        CREATE TABLE r (id INT PRIMARY KEY DEFAULT NEXTVAL(s), at TIMESTAMP, k TEXT UNIQUE, d DATE AS (DATE(at)) STORED, q DOUBLE AS (id / 7) STORED);
+        SET time_zone = '+09:00'; INSERT INTO r (at) VALUES ('2026-01-01 01:00:00'); ALTER TABLE r ADD n INT, ALGORITHM=COPY; CREATE VIEW v AS SELECT id FROM r"
+    expect "node$1's changes reach all nodes" tables_equal "1 2 3" "$db.r" mysql.global_priv
 }

@@ -4,8 +4,8 @@
 KUBE=${LS_KUBE_DIR:-/var/tmp/lockstep-kube}
 FIRST_ID=1900000000 # of the 65,536 that the user namespace gets
 ASSIGNED_ID=1000680000 # and of 10,000 further ones, in the range that OpenShift assigns
-OLDER=271ca7f7 # 0.6.0, whose cluster format this release does not speak
-PREVIOUS=e467087f # 0.7.0, the last release
+OLDER=e467087f # 0.7.0, whose cluster format this release does not speak
+PREVIOUS=a5b87ebf # 0.8.0, the last release
 VOLUMES=120
 
 kube_pid() { cat "$KUBE/pid"; }

@@ -12,11 +12,11 @@ cert.optimistic_pa: {"type": "boolean"}
 cluster.bootstrap_expect: {"type": "integer", "min": 0, "max": 32}
 cluster.fence: {"type": "text"}
 cluster.forget: {"type": "text"}
-cluster.format: {"type": "integer", "min": 9, "max": 10}
+cluster.format: {"type": "integer", "min": 10, "max": 11}
 cluster.guarantees: {"type": "choice", "of": ["full", "galera"]}
 cluster.managed: {"type": "boolean"}
 cluster.other_engines: {"type": "choice", "of": ["convert", "refuse", "keep"]}
-cluster.raise_format: {"type": "integer", "min": 9, "max": 10}
+cluster.raise_format: {"type": "integer", "min": 10, "max": 11}
 cluster.remove: {"type": "text"}
 cluster.role: {"type": "text"}
 cluster.site: {"type": "text"}

@@ -206,12 +206,6 @@ bool ls_doctor_can_encrypt_tables(struct ls_ctl_node *n)
     return plugin != NULL;
 }
 
-bool ls_doctor_lacks_log_key(struct ls_ctl_node *n)
-{
-    return !ls_doctor_encrypts_log(n) && !ls_doctor_flag_is(n, "log.encrypt", false) &&
-           ls_doctor_can_encrypt_tables(n);
-}
-
 const char *ls_doctor_log_encryption_fix(enum ls_ctl_provider provider)
 {
     return provider == LS_CTL_LOCKSTEP

@@ -62,8 +62,6 @@ double ls_doctor_option_number(const struct ls_ctl_node *n, const char *name, do
 bool ls_doctor_encrypts_log(const struct ls_ctl_node *n);
 /* Its server has a key management plugin. */
 bool ls_doctor_can_encrypt_tables(struct ls_ctl_node *n);
-/* And it has neither log.key_file nor log.encrypt=no. */
-bool ls_doctor_lacks_log_key(struct ls_ctl_node *n);
 const char *ls_doctor_log_encryption_fix(enum ls_ctl_provider provider);
 
 #endif

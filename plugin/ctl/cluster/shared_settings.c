@@ -20,7 +20,7 @@ bool ls_ctl_shared_is_ignored(const struct ls_ctl_node *n)
 
 char *ls_ctl_shared_obstacle(const struct ls_ctl_cluster *c)
 {
-    int64_t format = 0;
+    bool is_in_cluster = false;
 
     LS_EACH_NODE (n, c) {
         if (n->mysql != NULL && n->provider != LS_CTL_LOCKSTEP) {
@@ -33,19 +33,13 @@ char *ls_ctl_shared_obstacle(const struct ls_ctl_cluster *c)
                                  "upgrade'",
                                  n->name);
         }
-        const int64_t own =
-            ls_ctl_has_status(n) ? ls_ctl_status_number(n, "lockstep_format", 0) : 0;
-        format = own > format ? own : format;
+        is_in_cluster |= ls_ctl_has_status(n) && ls_ctl_status_number(n, "lockstep_format", 0) > 0;
     }
-    if (format == 0) {
+    if (!is_in_cluster) {
         return ls_ctl_format("no node shows the cluster format. Run the command on a node that has "
                              "quorum, or load the plugin lockstep_status");
     }
-    return format >= LS_FORMAT_SHARED_SETTINGS
-               ? NULL
-               : ls_ctl_format("a cluster of format %d may have nodes that cannot share settings. "
-                               "Upgrade all nodes, and run 'lockstepctl upgrade-format'",
-                               (int)format);
+    return NULL;
 }
 
 json_t *ls_ctl_shared_rows(struct ls_ctl_node *n)

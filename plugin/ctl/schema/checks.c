@@ -164,7 +164,7 @@ static void check_standalone_engines(struct ls_doctor *d)
 static bool refuses_writes(const struct ls_doctor *d, const struct ls_ctl_node *n)
 {
     return n != NULL && d->target == LS_CTL_NO_PROVIDER &&
-           ls_ctl_status_number(n, "lockstep_format", 0) >= LS_FORMAT_REFUSED_ENGINES &&
+           ls_ctl_status_number(n, "lockstep_format", 0) > 0 &&
            !ls_ctl_status_is(n, "lockstep_other_engines", "keep");
 }
 

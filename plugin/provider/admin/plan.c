@@ -4,10 +4,8 @@
 #include "plugin/provider/mariadb/server/abi/server.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/transparent/facts.h"
-#include "plugin/records/abilities.h"
 
 #include "wsrep/base/alloc.h"
-#include "wsrep/base/logger.h"
 #include "wsrep/os/clock.h"
 
 #include <stdlib.h>
@@ -148,29 +146,8 @@ static enum ls_rc check_hooks(const struct ls_provider *p, const struct ls_membe
     return rc;
 }
 
-/* `lock` is held. */
-static enum ls_rc check_choices(const struct ls_provider *p,
-                                const struct ls_member_reports *reports, struct ls_error *err)
-{
-    const struct ls_uuid *id = ls_node_transparent_is_declined() ? &p->cluster.self : NULL;
-
-    for (uint32_t i = 0; i < reports->count && id == NULL; i++) {
-        const struct ls_member_report *k = &reports->others[i];
-
-        if ((k->report.abilities & LS_DECLINES_SWITCH) != 0 &&
-            ls_config_find(&p->cluster.config, &k->id) != NULL) {
-            id = &k->id;
-        }
-    }
-    const struct ls_member *m = id != NULL ? ls_config_find(&p->cluster.config, id) : NULL;
-    return m == NULL ? LS_OK
-                     : ls_error_set(err, LS_E_INVAL,
-                                    "cluster.transparent stays off, as was chosen on %s", m->name);
-}
-
-/* Members report once a second. is_default: the operator has not asked for the switch. */
-static enum ls_rc check_members(struct ls_provider *p, struct ls_engine *e, bool is_default,
-                                struct ls_error *err)
+/* Members report once a second. */
+static enum ls_rc check_members(struct ls_provider *p, struct ls_engine *e, struct ls_error *err)
 {
     const int64_t deadline_us = ls_clock_us() + PATIENCE_US / 2;
     struct ls_member_reports *reports = ls_alloc_raw(sizeof(*reports));
@@ -179,8 +156,7 @@ static enum ls_rc check_members(struct ls_provider *p, struct ls_engine *e, bool
     while (rc == LS_E_BUSY && ls_clock_us() < deadline_us) {
         ls_engine_get_reports(e, reports);
         ls_mutex_lock(&p->lock);
-        rc = is_default ? check_choices(p, reports, err) : LS_OK;
-        rc = rc != LS_OK ? rc : check_hooks(p, reports, err);
+        rc = check_hooks(p, reports, err);
         if (rc == LS_E_BUSY) {
             ls_cond_wait_until(&p->changed, &p->lock, ls_clock_us() + REPEAT_US);
         }
@@ -203,55 +179,11 @@ static enum ls_rc set_transparent(struct ls_provider *p, struct ls_engine *e, bo
     r.id = p->cluster.self;
     const bool is_so = is_settled(&p->cluster.config, &r, false);
     ls_mutex_unlock(&p->lock);
-    if (is_so) { /* the plan cannot tell this choice from the former default */
-        return on ? LS_OK : ls_node_transparent_keep(p, 0, err);
-    }
-    const enum ls_rc rc = on ? check_members(p, e, false, err) : LS_OK;
-    return rc == LS_OK ? request(p, e, "cluster.transparent", r, err) : rc;
-}
-
-enum ls_rc ls_cluster_takes_default(struct ls_provider *p, struct ls_engine *e, bool *takes,
-                                    struct ls_error *err)
-{
-    struct ls_error why = {};
-
-    ls_mutex_lock(&p->lock);
-    const bool is_on = p->cluster.config.plan.transparent_since != 0;
-    ls_mutex_unlock(&p->lock);
-    *takes = false;
-    if (is_on) {
+    if (is_so) {
         return LS_OK;
     }
-    const enum ls_rc rc =
-        ls_node_transparent_is_possible()
-            ? check_members(p, e, true, &why)
-            : ls_error_set(&why, LS_E_INVAL,
-                           "cluster.transparent stays off: this server lacks the patches for it");
-    if (rc == LS_E_BUSY) {
-        return ls_error_set(err, rc, "Not raising the cluster format, or else %s", why.text);
-    }
-    if (rc != LS_OK) {
-        ls_info("%s", why.text);
-    }
-    *takes = rc == LS_OK;
-    return LS_OK;
-}
-
-enum ls_rc ls_cluster_take_default(struct ls_provider *p, struct ls_engine *e, struct ls_error *err)
-{
-    struct ls_plan_request r = {.kind = LS_CHANGE_TRANSPARENT_ON};
-    struct ls_error why = {};
-
-    ls_mutex_lock(&p->lock);
-    r.id = p->cluster.self;
-    ls_mutex_unlock(&p->lock);
-    const enum ls_rc rc = request(p, e, "cluster.transparent", r, &why);
-    return rc == LS_OK ? rc
-                       : ls_error_set(err, rc,
-                                      "The cluster format is raised, but cluster.transparent may "
-                                      "be off still. Run 'lockstepctl set cluster.transparent=yes' "
-                                      "(%s)",
-                                      why.text);
+    const enum ls_rc rc = on ? check_members(p, e, err) : LS_OK;
+    return rc == LS_OK ? request(p, e, "cluster.transparent", r, err) : rc;
 }
 
 /* It cannot wait until the view is applied: that needs a lock of the server which SET holds. */

@@ -1,11 +1,7 @@
 /* Asks the cluster for a newer format, and waits for it. */
 #include "plugin/provider/admin/raise_format.h"
 
-#include "plugin/provider/admin/plan.h"
-#include "plugin/provider/node/abilities.h"
 #include "plugin/provider/node/node.h"
-#include "plugin/provider/node/restrictions.h"
-#include "plugin/provider/transparent/facts.h"
 
 #include "wsrep/os/clock.h"
 
@@ -37,24 +33,6 @@ static enum ls_rc check_members(struct ls_engine *e, unsigned format, struct ls_
         format, stats.primary ? stats.format_obstacle : "this node is not in a primary component");
 }
 
-/* Such a member would stop taking writes (node/restrictions.h). */
-static enum ls_rc check_settings(struct ls_provider *p, unsigned format, struct ls_error *err)
-{
-    struct ls_lacking_member m;
-    const bool is_own = ls_restrictions_missing_setting() != NULL;
-
-    if (format < LS_FORMAT_RESTRICTIONS || ls_node_format(p) >= LS_FORMAT_RESTRICTIONS ||
-        (!is_own &&
-         (!ls_node_abilities_find_lacking(p, LS_HAS_NEEDED_SETTINGS, &m) || m.abilities == 0))) {
-        return LS_OK;
-    }
-    return ls_error_set(
-        err, LS_E_INVAL,
-        "Not raising the cluster format to %u: %s%s runs without patches, and would "
-        "take no writes. First add the setting that lockstepctl status names for it",
-        format, is_own ? "this node" : "node ", is_own ? "" : m.name);
-}
-
 /* A request is lost with its leader, so it is repeated. */
 static enum ls_rc request(struct ls_provider *p, struct ls_engine *e, unsigned format,
                           struct ls_error *err)
@@ -70,7 +48,6 @@ static enum ls_rc request(struct ls_provider *p, struct ls_engine *e, unsigned f
                                 format);
         }
         rc = check_members(e, format, err);
-        rc = rc == LS_OK ? check_settings(p, format, err) : rc;
         if (rc == LS_OK) {
             rc = ls_engine_raise_format(e, (uint16_t)format, err);
         }
@@ -85,7 +62,6 @@ enum ls_rc ls_raise_format(struct ls_provider *p, struct ls_engine *e, const cha
                            struct ls_error *err)
 {
     int64_t given = 0;
-    bool turns_on = false;
 
     (void)ls_option_parse_int(value, &given); /* the option's range was checked */
     unsigned format = (unsigned)given, before = ls_node_format(p);
@@ -94,11 +70,5 @@ enum ls_rc ls_raise_format(struct ls_provider *p, struct ls_engine *e, const cha
                             "The cluster format is %u, and cannot be lowered to %u", before,
                             format);
     }
-    enum ls_rc rc = LS_OK;
-    if (before < LS_FORMAT_SWITCH_DEFAULT && format >= LS_FORMAT_SWITCH_DEFAULT) {
-        rc = check_members(e, format, err);
-        rc = rc != LS_OK ? rc : ls_cluster_takes_default(p, e, &turns_on, err);
-    }
-    rc = rc != LS_OK ? rc : request(p, e, format, err);
-    return rc == LS_OK && turns_on ? ls_cluster_take_default(p, e, err) : rc;
+    return request(p, e, format, err);
 }

@@ -11,24 +11,18 @@ bool ls_failure_is_curable(const struct ls_own_outcome *own)
            (!own->is_statement || own->is_of_system || own->has_client);
 }
 
-/* A vote of the older format counts against a success, so it is left to errors that may be
- * mistakes in the statement, and to statements without an OK. */
 static enum ls_failure_step before_result(const struct ls_own_outcome *own,
                                           const struct ls_others *others)
 {
-    const bool is_curable = ls_failure_is_curable(own);
     const bool lacks_ok = own->has_client || others->state == LS_OTHERS_ORIGIN_FAILED;
 
-    if (own->cause == LS_CAUSE_DATA) {
+    if (own->cause == LS_CAUSE_DATA || own->is_statement) {
         return LS_STEP_VOTE;
     }
-    if (own->is_statement) {
-        return others->take_local || lacks_ok || !is_curable ? LS_STEP_VOTE : LS_STEP_REPEAT;
+    if (own->trace == LS_TRACE_LEFT) {
+        return LS_STEP_LEAVE;
     }
-    if (!others->take_local || own->trace == LS_TRACE_LEFT) {
-        return is_curable ? LS_STEP_REPEAT : LS_STEP_LEAVE;
-    }
-    return is_curable && !lacks_ok ? LS_STEP_REPEAT : LS_STEP_VOTE;
+    return ls_failure_is_curable(own) && !lacks_ok ? LS_STEP_REPEAT : LS_STEP_VOTE;
 }
 
 /* A statement keeps the mark of rule 22 until its result. Rows have none, but a node that

@@ -38,7 +38,6 @@ struct ls_others {
     bool is_alike;     /* it has this node's error */
     bool is_local;     /* that error says nothing about the data */
     bool is_traceless; /* the nodes that had it have changed nothing */
-    bool take_local;   /* the cluster format has votes that cannot overrule a success */
 };
 
 enum ls_failure_step {

@@ -639,7 +639,8 @@ static bool was_restarted(const struct ls_provider *p, const struct ls_failure *
     return m != NULL && m->incarnation != f->incarnation;
 }
 
-/* Returns the value that cluster format 9 has for this failure. It depends on warnings too. */
+/* Returns the hash of this failure's text, which depends on warnings too. A log below format 10
+ * has such a value for every failure. */
 static uint64_t hash_of(const struct ls_failure *f)
 {
     char text[LS_VOTE_HIDDEN_SIZE];
@@ -648,18 +649,12 @@ static uint64_t hash_of(const struct ls_failure *f)
                              : ls_vote_of_error(text, ls_vote_hidden_text(f->error, text));
 }
 
-static bool names_failures(const struct ls_provider *p)
-{
-    return p->cluster.config.format >= LS_FORMAT_NAMED_FAILURES;
-}
-
-/* The report on rows names the row, so that nodes which differ in two ways form no majority. `lock`
- * is held. */
-static uint64_t value_of(const struct ls_provider *p, const struct ls_failure *f)
+/* The report on rows names the row, so that nodes which differ in two ways form no majority. */
+static uint64_t value_of(const struct ls_failure *f)
 {
     const bool is_local = f->own.cause != LS_CAUSE_DATA;
 
-    if (!names_failures(p) || !(is_local || (f->own.is_statement && f->error != 0))) {
+    if (!(is_local || (f->own.is_statement && f->error != 0))) {
         return hash_of(f);
     }
     return ls_vote_of_failure((struct ls_vote_failure){
@@ -684,21 +679,19 @@ static struct ls_others describe_result(uint64_t result, const struct ls_failure
                                                                : error != LS_ER_ERROR_ON_RENAME};
 }
 
-/* At cluster format 9 a vote counts against the nodes that have yet to succeed, so those get some
- * time. `lock` is held. */
+/* `lock` is held. */
 static struct ls_others others_of(struct ls_provider *p, const struct ls_failure *f)
 {
     const struct ls_voting *v = find(p, f->seqno);
     const struct ls_ballot none = {.seqno = f->seqno};
     const struct ls_ballot_origin origin = origin_of(p, f);
-    struct ls_others o = {.take_local = names_failures(p)};
+    struct ls_others o = {};
 
     if (v != NULL && v->decided) {
         return describe_result(v->result, f);
     }
     if (ls_ballot_origin_state(v != NULL ? &v->ballot : &none, &p->cluster.config, &origin) ==
-            LS_ORIGIN_HAS_FAILED &&
-        (o.take_local || (v != NULL && ls_clock_us() - v->since_us > LS_VOTE_LATE_US))) {
+        LS_ORIGIN_HAS_FAILED) {
         o.state = LS_OTHERS_ORIGIN_FAILED;
     }
     return o;
@@ -726,7 +719,7 @@ static struct ls_voting *note_error(struct ls_provider *p, const struct ls_failu
     struct ls_voting *v = find_or_begin(p, f->seqno);
 
     v->failed = true;
-    v->own = value_of(p, f);
+    v->own = value_of(f);
     v->writer = f->own.is_statement || was_restarted(p, f) ? ls_uuid_zero : f->origin;
     v->origin = origin_of(p, f);
     return v;
@@ -821,7 +814,7 @@ static void forget_error(struct ls_provider *p, int64_t seqno)
     ls_mutex_unlock(&p->lock);
 }
 
-/* A hash needs the server's report, so a comparison or a vote with one must wait for that. */
+/* A hash needs the server's report, so a comparison with one must wait for that. */
 bool ls_votes_settle_early(struct ls_provider *p, const struct ls_failure *f)
 {
     if (!ls_failure_is_curable(&f->own)) {
@@ -831,10 +824,9 @@ bool ls_votes_settle_early(struct ls_provider *p, const struct ls_failure *f)
     const struct ls_voting *v = find(p, f->seqno);
     const bool is_hashed = v != NULL && v->decided && v->result != LS_VOTE_SUCCESS &&
                            ls_vote_failure_of(v->result).error == 0;
-    const bool can_vote = names_failures(p);
     enum ls_failure_step step = judge(p, f);
     ls_mutex_unlock(&p->lock);
-    if (step == LS_STEP_VOTE && can_vote) {
+    if (step == LS_STEP_VOTE) {
         step = vote_on(p, f);
     }
     if (step != LS_STEP_REPEAT || is_hashed) {

@@ -111,7 +111,7 @@ wsrep_status_t ls_certify_append_key(wsrep_t *self, wsrep_ws_handle_t *handle,
                                      const wsrep_key_t *keys, size_t count, wsrep_key_type_t type,
                                      wsrep_bool_t copy)
 {
-    if (ls_restrictions_refuse_write(ls_node_of(self))) {
+    if (ls_restrictions_refuse_write()) {
         return WSREP_NOT_ALLOWED;
     }
     if (handle->trx_id == WSREP_UNDEFINED_TRX_ID &&

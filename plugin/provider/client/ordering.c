@@ -58,7 +58,7 @@ uint32_t ls_ordering_decide(struct ls_provider *p, struct ls_trx *trx, struct ls
     add_table_keys(trx, w, flags);
     ls_held_tables_add_keys(trx);
     if (trx->append_rc == LS_OK) {
-        trx->append_rc = ls_row_settings_add(p, trx, w->creates_table);
+        trx->append_rc = ls_row_settings_add(trx, w->creates_table);
     }
     if (trx->append_rc == LS_OK && w->order.removes) {
         trx->append_rc = ls_cascade_times_add(trx);

@@ -183,11 +183,11 @@ static void put(struct copy *c, const void *bytes, size_t size)
 }
 
 /* Returns whether the event is that of a CREATE TABLE ... SELECT, and was put with a record. */
-static bool put_creation(struct ls_provider *p, struct copy *c, const struct ls_binlog_event *e)
+static bool put_creation(struct copy *c, const struct ls_binlog_event *e)
 {
     size_t size = 0;
     void *event = ls_ctas_is_in(e->bytes, e->size)
-                      ? ls_session_settings_add_record(p, e->bytes, e->size, &size)
+                      ? ls_session_settings_add_record(e->bytes, e->size, &size)
                       : NULL;
 
     if (event != NULL) {
@@ -198,7 +198,7 @@ static bool put_creation(struct ls_provider *p, struct copy *c, const struct ls_
     return event != NULL;
 }
 
-static void copy_events(struct ls_provider *p, struct copy *c, struct ls_piece events)
+static void copy_events(struct copy *c, struct ls_piece events)
 {
     struct ls_trx_rows *rows = &c->trx->rows;
     struct ls_reader r = ls_reader_init(events.data, events.len);
@@ -227,14 +227,14 @@ static void copy_events(struct ls_provider *p, struct copy *c, struct ls_piece e
         const size_t own =
             !has_rows && last.bytes != NULL && last.bytes + last.size == r.pos ? last.size : 0;
         put(c, bytes + start, end - start - own);
-        if (own > 0 && !put_creation(p, c, &last)) {
+        if (own > 0 && !put_creation(c, &last)) {
             put(c, last.bytes, own);
         }
     }
     rows->time_count = c->times; /* the others are of no statement */
 }
 
-enum ls_rc ls_row_settings_add(struct ls_provider *p, struct ls_trx *trx, bool creates_table)
+enum ls_rc ls_row_settings_add(struct ls_trx *trx, bool creates_table)
 {
     struct copy c = {.trx = trx, .rc = LS_OK};
     size_t size;
@@ -242,7 +242,7 @@ enum ls_rc ls_row_settings_add(struct ls_provider *p, struct ls_trx *trx, bool c
     if (trx->rows.settings_count > 0 || creates_table) {
         void *events = ls_ws_take_ordered_data(trx->builder, &size);
 
-        copy_events(p, &c, (struct ls_piece){events, size});
+        copy_events(&c, (struct ls_piece){events, size});
         ls_spill_free(events);
     }
     return c.rc;

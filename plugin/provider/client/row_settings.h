@@ -5,7 +5,6 @@
 
 #include "wsrep/base/error.h"
 
-struct ls_provider;
 struct ls_table_traits;
 struct ls_trx;
 
@@ -16,6 +15,6 @@ void ls_row_settings_note(struct ls_trx *trx, const struct ls_table_traits *tabl
 void ls_row_settings_note_creation(struct ls_trx *trx, const struct ls_table_traits *table);
 /* Puts the settings into the complete write-set. Call it before ls_cascade_times_add(), whose
  * offsets it moves. */
-enum ls_rc ls_row_settings_add(struct ls_provider *p, struct ls_trx *trx, bool creates_table);
+enum ls_rc ls_row_settings_add(struct ls_trx *trx, bool creates_table);
 
 #endif

@@ -14,7 +14,6 @@
 #include "plugin/provider/mariadb/server/session/statement_session.h"
 #include "plugin/provider/mariadb/server/session/variables.h"
 #include "plugin/provider/mariadb/server/sql/nested_sql.h"
-#include "plugin/provider/node/node.h"
 #include "plugin/sql/charsets.h"
 #include "plugin/sql/rewrite.h"
 #include "plugin/sql/statement.h"
@@ -281,30 +280,24 @@ static void adapt_text(struct events *e, struct ls_sql_text text, const uint64_t
     }
 }
 
-static size_t record_limit(struct ls_provider *p)
-{
-    return ls_node_format(p) < LS_FORMAT_SETTINGS ? LS_SETTINGS_OLDER_MAX : LS_REWRITE_SETTINGS_MAX;
-}
-
 /* The server's own variables come first, so that those of plugins cannot displace them. */
-static struct ls_edit make_record(struct ls_provider *p, const char *path)
+static struct ls_edit make_record(const char *path)
 {
-    struct ls_edit record = ls_variables_record(LS_SETTINGS_ALL, record_limit(p));
+    struct ls_edit record = ls_variables_record(LS_SETTINGS_ALL, LS_REWRITE_SETTINGS_MAX);
 
     if (path != NULL && record.len > 0) {
-        ls_settings_put(&record, LS_SETTINGS_PATH, path, record_limit(p));
+        ls_settings_put(&record, LS_SETTINGS_PATH, path, LS_REWRITE_SETTINGS_MAX);
     }
     if (ls_settings_reach_plugins(ls_session_command())) {
-        ls_variables_record_plugins(&record, record_limit(p));
+        ls_variables_record_plugins(&record, LS_REWRITE_SETTINGS_MAX);
     }
     return record;
 }
 
 /* Its table is in InnoDB, so no variable of a plugin matters. */
-void *ls_session_settings_add_record(struct ls_provider *p, const void *events, size_t size,
-                                     size_t *copy_size)
+void *ls_session_settings_add_record(const void *events, size_t size, size_t *copy_size)
 {
-    const struct ls_edit record = ls_variables_record(LS_SETTINGS_ALL, record_limit(p));
+    const struct ls_edit record = ls_variables_record(LS_SETTINGS_ALL, LS_REWRITE_SETTINGS_MAX);
     const struct ls_piece piece = {record.text, record.len};
     void *copy = record.len > 0 ? ls_rewrite_settings(events, size, piece, copy_size) : NULL;
 
@@ -349,21 +342,18 @@ bool ls_session_settings_refuse(void)
                "SESSION sql_mode");
 }
 
-void *ls_session_settings_attach(struct ls_provider *p, const void *events, size_t size,
-                                 const char *zone, const char *path, const uint64_t *mode_in_force,
-                                 size_t *copy_size)
+void *ls_session_settings_attach(const void *events, size_t size, const char *zone,
+                                 const char *path, const uint64_t *mode_in_force, size_t *copy_size)
 {
     struct ls_rewrite_query query = {.text = {"", 0, 0}};
     const bool has_text = ls_rewrite_read(events, size, &query);
     struct events e = {};
-    const struct ls_edit record = has_text ? make_record(p, path) : (struct ls_edit){};
+    const struct ls_edit record = has_text ? make_record(path) : (struct ls_edit){};
 
     e.bytes = add_variables(events, size, &query.text, &e.size);
     if (has_text) {
-        /* An older applier still needs the client's SET STATEMENT. */
         adapt_text(&e, query.text, mode_in_force,
-                   record.len > 0 && (record.text[0] & LS_SETTINGS_OF_SESSION) != 0 &&
-                       ls_node_format(p) >= LS_FORMAT_SETTINGS);
+                   record.len > 0 && (record.text[0] & LS_SETTINGS_OF_SESSION) != 0);
     }
     if (ls_session_creates_table() && ls_rewrite_has_prelude(e.bytes, e.size)) {
         void *copy = ls_rewrite_prelude(e.bytes, e.size, &size);

@@ -9,20 +9,17 @@
 #include <stddef.h>
 #include <stdint.h>
 
-struct ls_provider;
-
 /* For the statement of this thread's connection. Returns a copy of its events, for free(). zone: as
  * for ls_rewrite_time_zone(); NULL: none. path: that of a session which cannot be read here, or
  * NULL. mode_in_force: the sql_mode of its execution, if the events have that of its PREPARE; else
  * NULL. */
-void *ls_session_settings_attach(struct ls_provider *p, const void *events, size_t size,
-                                 const char *zone, const char *path, const uint64_t *mode_in_force,
+void *ls_session_settings_attach(const void *events, size_t size, const char *zone,
+                                 const char *path, const uint64_t *mode_in_force,
                                  size_t *copy_size);
 
 /* The same for the event of a CREATE TABLE ... SELECT, whose text stays. NULL: no setting can be
  * read. */
-void *ls_session_settings_add_record(struct ls_provider *p, const void *events, size_t size,
-                                     size_t *copy_size);
+void *ls_session_settings_add_record(const void *events, size_t size, size_t *copy_size);
 /* Returns true, with the client's error set, if no settings would give appliers the same result. */
 bool ls_session_settings_refuse(void);
 

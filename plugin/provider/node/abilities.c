@@ -6,7 +6,6 @@
 #include "plugin/provider/mariadb/server/abi/server.h"
 #include "plugin/provider/mariadb/server/transparent/id_step.h"
 #include "plugin/provider/node/node.h"
-#include "plugin/provider/node/restrictions.h"
 #include "plugin/provider/transparent/facts.h"
 
 #include "wsrep/base/alloc.h"
@@ -27,10 +26,7 @@ void ls_node_abilities_report(const struct ls_provider *p, struct ls_report *out
 {
     out->patches = (uint8_t)p->compat.patches;
     if (atomic_load(&p->state.storage_up)) {
-        out->abilities =
-            ls_abilities_of_server() | (ls_node_transparent_is_declined() ? LS_DECLINES_SWITCH : 0);
-        out->abilities |= ls_restrictions_missing_setting() == NULL ? LS_HAS_NEEDED_SETTINGS : 0;
-        out->abilities |= ls_id_step_is_one() ? 0 : LS_COUNTS_IN_STEPS;
+        out->abilities = ls_abilities_of_server() | (ls_id_step_is_one() ? 0 : LS_COUNTS_IN_STEPS);
         out->hooks = ls_node_transparent_hooks(p);
     }
 }

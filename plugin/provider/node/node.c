@@ -56,9 +56,12 @@ unsigned ls_node_format(struct ls_provider *p)
     return format;
 }
 
+/* The first whose outcomes and digests are those of this release. */
+constexpr unsigned FORMAT_OUTCOMES = 9;
+
 void ls_node_note_format(struct ls_provider *p, unsigned format, int64_t seqno)
 {
-    if (format < LS_RECORD_FORMAT_LOWEST) {
+    if (format < FORMAT_OUTCOMES) {
         atomic_store(&p->cluster.old_format_below, INT64_MAX);
     } else if (atomic_load(&p->cluster.old_format_below) == INT64_MAX) {
         atomic_store(&p->cluster.old_format_below, seqno);

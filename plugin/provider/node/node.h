@@ -432,7 +432,7 @@ bool ls_node_is_past(const struct ls_provider *p, const struct ls_entry *e);
 unsigned ls_node_format(struct ls_provider *p);
 /* Notes that the log has this format from `seqno` on. */
 void ls_node_note_format(struct ls_provider *p, unsigned format, int64_t seqno);
-/* Whether `seqno` was ordered at a format that this release only reads. Such entries are applied
+/* Whether `seqno` was ordered below format 9. Such entries are applied
  * after a crash, but no outcome or digest is sent or taken for them. Takes no lock. */
 bool ls_node_is_old_format(const struct ls_provider *p, int64_t seqno);
 

@@ -16,11 +16,6 @@
 
 #define TEXT_SIZE 512 /* the server cuts an error there */
 
-static bool is_in_force(struct ls_provider *p)
-{
-    return ls_node_format(p) >= LS_FORMAT_RESTRICTIONS;
-}
-
 static bool repeats_statements(void)
 {
     return ls_mirror_is_open() && ls_mirror_autocommit_retries() > 0;
@@ -37,20 +32,19 @@ const char *ls_restrictions_missing_setting(void)
     return !ls_own_session_known() && repeats_statements() ? LS_NEEDS_NO_RETRY : NULL;
 }
 
-const char *ls_restrictions_write_obstacle(struct ls_provider *p)
+const char *ls_restrictions_write_obstacle(void)
 {
     const char *variable = ls_session_write_obstacle();
-    const char *missing = ls_restrictions_missing_setting();
 
-    return variable == NULL && missing != NULL && is_in_force(p) ? missing : variable;
+    return variable != NULL ? variable : ls_restrictions_missing_setting();
 }
 
-bool ls_restrictions_refuse_write(struct ls_provider *p)
+bool ls_restrictions_refuse_write(void)
 {
     const char *missing = ls_restrictions_missing_setting();
     char text[TEXT_SIZE];
 
-    if (missing == NULL || !is_in_force(p)) {
+    if (missing == NULL) {
         return false;
     }
     snprintf(text, sizeof(text), "This node takes no writes: %s",
@@ -61,18 +55,15 @@ bool ls_restrictions_refuse_write(struct ls_provider *p)
 
 bool ls_restrictions_permit_streams(struct ls_provider *p)
 {
-    return !ls_mirror_is_open() || !atomic_load(&p->state.storage_up) || !is_in_force(p);
+    return !ls_mirror_is_open() || !atomic_load(&p->state.storage_up);
 }
 
-void ls_restrictions_report(struct ls_provider *p)
+void ls_restrictions_report(void)
 {
     const char *missing = ls_restrictions_missing_setting();
 
-    if (missing != NULL && is_in_force(p)) {
+    if (missing != NULL) {
         ls_error_log("This node takes no writes: %s", ls_needed_setting_advice(missing));
-    } else if (missing != NULL) {
-        ls_warn("This node lacks a setting, and the cluster format cannot be raised: %s",
-                ls_needed_setting_advice(missing));
     }
 }
 

@@ -118,7 +118,7 @@ void ls_node_storage_up(struct ls_provider *p)
     if (!atomic_exchange(&p->state.storage_up, true)) {
         ls_data_files_watch(p->server.data_dir);
         ls_restrictions_enforce(p);
-        ls_restrictions_report(p);
+        ls_restrictions_report();
     }
 }
 

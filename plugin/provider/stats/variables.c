@@ -417,7 +417,7 @@ static json_t *builds_json(struct ls_provider *p)
     X(commits_stalled, put_flag, in->fitness.commits_stalled)                                      \
     X(commit_wait, put_text, inputs_commit_wait(in)->text)                                         \
     X(commit_blocker, put_unless_zero, (int64_t)inputs_commit_wait(in)->blocker)                   \
-    X(write_obstacle, put_text, ls_restrictions_write_obstacle(in->p))                             \
+    X(write_obstacle, put_text, ls_restrictions_write_obstacle())                                  \
     X(server_needs, put_text, ls_restrictions_missing_setting())                                   \
     X(refused_full, put_flag, ls_connections_refused().full)                                       \
     X(refused_host, put_text, ls_connections_refused().host)                                       \
@@ -625,13 +625,10 @@ static void put_members(struct value *v, const struct ls_members *all)
 /* status and doctor advise a raise only while this value is not empty. */
 static void put_format_enables(struct value *v, unsigned format)
 {
-    static_assert(LS_RECORD_FORMAT == 10, "say what the newest format enables");
+    static_assert(LS_RECORD_FORMAT == 11, "say what the newest format enables");
 
     if (format > 0 && format < LS_RECORD_FORMAT) {
-        put_text(v, ls_engine_choice_will_refuse_writes()
-                        ? LS_REFUSED_ENGINES_TEXT
-                        ", the newest protocol, and the upgrade to the next release"
-                        : "the newest protocol, and the upgrade to the next release");
+        put_text(v, "the newest protocol, and the upgrade to the next release");
     }
 }
 

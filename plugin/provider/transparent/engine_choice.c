@@ -2,7 +2,6 @@
 #include "plugin/provider/transparent/engine_choice.h"
 
 #include "plugin/provider/mariadb/hooks/local_writes.h"
-#include "plugin/provider/mariadb/server/transparent/transparent.h"
 #include "plugin/provider/node/fatal.h"
 #include "plugin/provider/node/node.h"
 
@@ -14,36 +13,26 @@
 #define NOT_FOLLOWED (-1)
 
 static _Atomic int chosen, followed = NOT_FOLLOWED;
-static _Atomic int format, delivered; /* of the last configuration that was delivered */
+/* Of the last configuration that was delivered. Before the first one nothing is refused. */
+static _Atomic int delivered = LS_ENGINES_KEEP;
 
-/* A choice that precedes the raise holds from the raise on, even if its view is not applied yet. */
+/* A starting node follows the cluster's choice even before it has applied a view with it. */
 enum ls_engine_policy ls_engine_choice(void)
 {
-    const int now = atomic_load(&format);
-    int value = atomic_load(&chosen);
+    const int value = atomic_load(&chosen);
 
-    if (value == LS_ENGINES_UNSET && now >= LS_FORMAT_REFUSED_ENGINES) {
-        value = atomic_load(&delivered);
-    }
-    return ls_engine_policy_in_force((enum ls_engine_policy)value, ls_transparent_is_on(),
-                                     (unsigned)now);
+    return ls_engine_policy_in_force(
+        (enum ls_engine_policy)(value != LS_ENGINES_UNSET ? value : atomic_load(&delivered)));
 }
 
 bool ls_engine_choice_refuses_writes(void)
 {
-    return atomic_load(&format) >= LS_FORMAT_REFUSED_ENGINES &&
-           ls_engine_choice() != LS_ENGINES_KEEP;
-}
-
-bool ls_engine_choice_will_refuse_writes(void)
-{
-    return atomic_load(&chosen) != LS_ENGINES_KEEP;
+    return ls_engine_choice() != LS_ENGINES_KEEP;
 }
 
 void ls_engine_choice_deliver(const struct ls_config *c)
 {
     atomic_store(&delivered, c->plan.other_engines);
-    atomic_store(&format, c->format);
     ls_local_writes_follow(ls_engine_choice_refuses_writes);
 }
 

@@ -12,10 +12,8 @@ struct ls_provider;
 enum ls_engine_policy ls_engine_choice(void);
 /* Whether clients' writes outside InnoDB are refused. For any thread; takes no lock. */
 bool ls_engine_choice_refuses_writes(void);
-/* Whether they are from LS_FORMAT_REFUSED_ENGINES on. */
-bool ls_engine_choice_will_refuse_writes(void);
 
-/* Takes the cluster format from a configuration as it is delivered: a raise is no view. */
+/* Notes the value of a configuration as it is delivered, and begins to refuse by it. */
 void ls_engine_choice_deliver(const struct ls_config *c);
 /* Sets the value to that of a view. */
 void ls_engine_choice_take(enum ls_engine_policy value);

@@ -10,8 +10,6 @@
 
 #include <stdatomic.h>
 
-static atomic_bool is_declined;
-
 bool ls_node_transparent_is_possible(void)
 {
     return ls_patches_have(LS_FOR_TRANSPARENT);
@@ -31,15 +29,12 @@ bool ls_node_transparent_seed(struct ls_provider *p)
     }
     ls_mutex_lock(&p->lock);
     const bool is_given = p->settings.transparent_given, asked = p->settings.transparent;
-    const unsigned format = p->settings.format;
     ls_mutex_unlock(&p->lock);
 
-    atomic_store(&is_declined, (is_given && !asked) || (rc == LS_OK && last.seqno == 0));
     if (rc == LS_OK) {
         return last.seqno > 0;
     }
-    return is_given ? asked
-                    : format >= LS_FORMAT_SWITCH_DEFAULT && ls_node_transparent_is_possible();
+    return is_given ? asked : ls_node_transparent_is_possible();
 }
 
 enum ls_rc ls_node_transparent_keep(struct ls_provider *p, int64_t since, struct ls_error *err)
@@ -48,15 +43,7 @@ enum ls_rc ls_node_transparent_keep(struct ls_provider *p, int64_t since, struct
     const struct ls_gtid now = {p->cluster.group, since};
     ls_mutex_unlock(&p->lock);
 
-    if (since == 0) {
-        atomic_store(&is_declined, true);
-    }
     return ls_recovery_mark_set(ls_saved_state_dir(p->data.saved), LS_MARK_TRANSPARENT, &now, err);
-}
-
-bool ls_node_transparent_is_declined(void)
-{
-    return atomic_load(&is_declined);
 }
 
 enum ls_report_hooks ls_node_transparent_hooks(const struct ls_provider *p)

@@ -5,9 +5,6 @@
 #include "gcomm/wire/report.h"
 #include "wsrep/base/error.h"
 
-/* The first cluster format at which the switch is on unless the operator has chosen otherwise. */
-#define LS_FORMAT_SWITCH_DEFAULT 10
-
 struct ls_provider;
 
 /* Whether this server may be patched for the switch, and has the symbols. That is known from the
@@ -19,8 +16,6 @@ bool ls_node_transparent_is_possible(void);
 bool ls_node_transparent_seed(struct ls_provider *p);
 /* Saves the value in the data directory. since: as in the plan. */
 enum ls_rc ls_node_transparent_keep(struct ls_provider *p, int64_t since, struct ls_error *err);
-/* Whether this node knows that the operator has chosen `no`: by its option, or by a saved value. */
-bool ls_node_transparent_is_declined(void);
 
 /* Returns whether this server has all hooks that the switch needs. That is unknown until the
  * storage engines are up. It takes no lock. */

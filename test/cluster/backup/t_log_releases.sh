@@ -6,8 +6,8 @@
 profile_without log_key "the test sets the option itself"
 without_read_wait
 test_begin
-must "$LS_ROOT/scripts/build-release" e467087f
-must install -m 644 "$LS_ROOT/build/releases/e467087f/liblockstep.so" "$LS_WORK/old.so"
+must "$LS_ROOT/scripts/build-release" a5b87ebf
+must install -m 644 "$LS_ROOT/build/releases/a5b87ebf/liblockstep.so" "$LS_WORK/old.so"
 old=--wsrep-provider=$LS_WORK/old.so
 must with_plugin
 must cluster_prepare 2

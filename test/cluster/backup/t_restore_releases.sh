@@ -9,7 +9,7 @@
 profile_without encryption "0.2.0 cannot back up encrypted tables"
 profile_without mariabackup "0.2.0 sends that password with another name"
 # VERSION:COMMIT. 0.1.0 had no archive.
-releases=(0.2.0:983d4120 0.3.0:9404e66b 0.4.0:8ca7683f 0.5.0:7bb769e1 0.6.0:271ca7f7 0.7.0:e467087f)
+releases=(0.2.0:983d4120 0.3.0:9404e66b 0.4.0:8ca7683f 0.5.0:7bb769e1 0.6.0:271ca7f7 0.7.0:e467087f 0.8.0:a5b87ebf)
 test_begin
 
 contents() { sql "$1" "SHOW CREATE TABLE t.a; SELECT * FROM t.a ORDER BY id; SELECT * FROM t.b; SHOW CREATE VIEW t.v; SHOW GRANTS FOR boss@localhost"; }

@@ -15,7 +15,7 @@ server_owns "$LS_WORK/ca"
 # prepare I OPTIONS CNF
 prepare() {
     local dir=$LS_WORK/ca/node$1
-    NODE_OPTIONS="socket.ssl_key=$dir/key.pem;socket.ssl_cert=$dir/cert.pem;socket.ssl_ca=$dir/ca.pem;cluster.format=9;$2" \
+    NODE_OPTIONS="socket.ssl_key=$dir/key.pem;socket.ssl_cert=$dir/cert.pem;socket.ssl_ca=$dir/ca.pem;cluster.format=10;$2" \
         NODE_CNF=$NODE_CNF$'\n'$3 node_prepare "$1"
 }
 must prepare 1 "gcache.size=16M;sst.transport=script" ""
@@ -52,7 +52,7 @@ expect "TLS that is optional" finding tls warning node2 socket.dynamic
 expect "a binary log with gaps" finding binary-log warning node2 log_slave_updates
 expect "and without syncs" finding binary-log warning node2 sync_binlog
 expect "a log in clear text" finding log-encryption warning node2 "clear text"
-expect "the old format" finding cluster-format note "" "format is 9"
+expect "the old format" finding cluster-format note "" "format is 10"
 expect "without option files, the SST is in doubt" finding sst-encryption note node1 "cannot be told"
 expect "with them" exits_with 1 in_space 1 "$(ctl_program)" --defaults-file="$(node_dir 1)/my.cnf" --user app \
     --socket "$(node_dir 1)/sock" doctor --json

@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # lockstepctl on a running cluster: status, conflicts, upgrade-format, a rolling restart, and the loss of a majority.
-NODE_OPTIONS="cluster.format=9"
+NODE_OPTIONS="cluster.format=10"
 . "$(dirname "$0")/lib.sh"
 . "$(dirname "$0")/ctl.sh"
 test_begin
@@ -51,13 +51,11 @@ expect "and names and keys are hidden" ctl_said "Tables and keys are hidden.*PRO
 expect "upgrade-format asks first" ctl_exits 4 2 upgrade-format
 expect "and takes no for an answer" exits_with 4 at_terminal n 2 upgrade-format
 expect "a dry run succeeds" ctl_exits 0 2 upgrade-format --dry-run
-expect "an account that cannot see the tables is told so" ctl_exits 3 2 upgrade-format --yes --user=plain
-expect "with the way out" ctl_said "cannot see all tables.*--other-engines"
-expect "a missing privilege is an error" ctl_exits 3 2 upgrade-format --yes --user=plain --other-engines=refuse
+expect "a missing privilege is an error" ctl_exits 3 2 upgrade-format --yes --user=plain
 expect "that names it" ctl_said "SUPER"
-expect_same "none of these raised the format" 9 "$(status 1 lockstep_format)"
+expect_same "none of these raised the format" 10 "$(status 1 lockstep_format)"
 expect "after a yes it is raised" exits_with 0 at_terminal y 2 upgrade-format
-expect_same "to 10" 10 "$(status 2 lockstep_format)"
+expect_same "to 11" 11 "$(status 2 lockstep_format)"
 expect "a second time changes nothing" ctl_exits 0 2 upgrade-format
 expect "recover refuses a cluster with quorum" ctl_exits 4 1 recover --yes --force --start-command=false
 

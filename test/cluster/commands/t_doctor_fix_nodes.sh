@@ -6,7 +6,7 @@ ignoring_ddl_errors
 test_begin
 must spaces_make 3
 must with_plugin
-NODE_OPTIONS="cluster.format=9;"
+NODE_OPTIONS="cluster.format=10;"
 must cluster_prepare 2
 mkdir "$LS_WORK/bin"
 LC_ALL=C sed 's/error_handler_hook/error_handler_hoo_/' "$(command -v mariadbd)" >"$LS_WORK/bin/mariadbd"

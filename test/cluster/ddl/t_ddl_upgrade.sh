@@ -43,8 +43,8 @@ for node in 1 2 3; do
     begin $node
 done
 must all_go_on
-must raise 1 10
-expect "DDL goes on at format 10" all_go_on
+must raise 1 11
+expect "DDL goes on at format 11" all_go_on
 for node in 1 2 3; do expect "each statement of node$node has ended as it should" end $node; done
 n=$(cat "$LS_WORK"/rounds[123] | wc -l)
 for node in 1 2 3; do expect_same "node$node has everything once, and nothing that was refused" "$n $n $n $n" "$(objects $node)"; done

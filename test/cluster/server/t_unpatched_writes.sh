@@ -1,30 +1,23 @@
-# A node without patches takes no writes until it has log_bin, except in a cluster of the former format. With the lines that it names,
+# A node without patches takes no writes until it has log_bin. With the lines that it names,
 # no rolled-back row reaches another node. It does not stream.
 # shellcheck shell=bash source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
 . "$(dirname "$0")/ctl.sh"
 profile_without binlog "the nodes begin without one"
 test_begin
-node_options "server.patches=no;cluster.format=9"
+node_options "server.patches=no"
 must with_plugin
 LS_NO_BINLOG=yes must cluster_start 2
 restart_with() { node_stop "$1" && LS_NO_BINLOG=yes NODE_CNF=$NODE_CNF$'\n'$2 node_configure "$1" && node_start "$1"; }
-raise() { sql 1 "SET GLOBAL wsrep_provider_options = 'cluster.raise_format=10'"; }
 
-expect "at format 9 it takes writes" sql 1 "CREATE DATABASE t; USE t; CREATE TABLE a (id INT PRIMARY KEY, v TINYINT, s CHAR(200));
-    INSERT INTO a SELECT seq, IF(seq = 2000, 127, 0), '' FROM seq_1_to_2000; CREATE TABLE b (id INT PRIMARY KEY)"
-ctl 2 status >"$LS_WORK/ctl.out" 2>"$LS_WORK/ctl.err"
-expect "status says what it lacks" ctl_said "lacks a setting"
-advice=$(sed -n 's/.*lacks a setting.* under \[mysqld\]: //p' "$(node_log 1)" | tr ' ' '\n')
+advice=$(sed -n 's/.*takes no writes.* under \[mysqld\]: //p' "$(node_log 1)" | tr ' ' '\n')
 must is_value "$advice"
 must restart_with 1 "$advice"
-expect "the format is not raised while a member lacks it" eval "! raise 2>/dev/null"
-expect "  and that member is named" log_says 1 "node2 runs without patches, and would take no writes"
-must restart_with 2 "$advice"
-expect "then it is raised" wait_until 20 raise
+expect "a node with the lines that it has named takes writes" sql 1 "CREATE DATABASE t; USE t; CREATE TABLE a (id INT PRIMARY KEY, v TINYINT, s CHAR(200));
+    INSERT INTO a SELECT seq, IF(seq = 2000, 127, 0), '' FROM seq_1_to_2000; CREATE TABLE b (id INT PRIMARY KEY)"
+must tables_equal "1 2" t.a t.b
 
-must restart_with 2 ""
-expect "now such a node refuses a write, and says what to add" grep -q "^ERROR 1180 .*takes no writes.*log_bin=" \
+expect "a node without them refuses a write, and says what to add" grep -q "^ERROR 1180 .*takes no writes.*log_bin=" \
     <<<"$(sql 2 "INSERT INTO t.b VALUES (9)" 2>&1)"
 expect "  also with a SELECT" refused 1180 2 "CREATE TABLE t.copy (PRIMARY KEY (id)) SELECT * FROM t.a"
 expect_same "  and leaves nothing" "0 a b" "$(sql 2 "SELECT COUNT(*) FROM t.b; SHOW TABLES FROM t" | xargs)"

@@ -36,7 +36,7 @@ node_kill 2
 must node_prepare 4
 node_launch 4 --wsrep-new-cluster
 expect "so does that of an empty node" ends_within 60 4
-expect "  with both ways out" log_says 4 "Not bootstrapping the cluster: .*a release before 0.7.0.*$WAYS_OUT"
+expect "  with both ways out" log_says 4 "Not bootstrapping the cluster: .*a release before 0.8.0.*$WAYS_OUT"
 
 say "  the one is upgraded first"
 must node_stop 1
@@ -55,4 +55,4 @@ log_mark 2 3
 for i in 2 3; do must node_start "$i"; done
 expect "they join without an SST" came_back_by_ist 2 3
 expect_same "and have the row of the forced component" "1 1" "$(rows 2) $(rows 3)"
-expect "at format 9" has_format 2 9
+expect "at format 10" has_format 2 10

@@ -6,7 +6,7 @@
 . "$(dirname "$0")/upgrades.sh"
 profile_without log_key "the oldest release has no such option"
 # VERSION:COMMIT. 0.1.0 was released twice, with cluster formats 2 and 3.
-releases=(0.1.0:4fc6e78 0.1.0:0a71a58 0.2.0:983d4120 0.3.0:9404e66b 0.4.0:8ca7683f 0.5.0:7bb769e1 0.6.0:271ca7f7 0.7.0:e467087f)
+releases=(0.1.0:4fc6e78 0.1.0:0a71a58 0.2.0:983d4120 0.3.0:9404e66b 0.4.0:8ca7683f 0.5.0:7bb769e1 0.6.0:271ca7f7 0.7.0:e467087f 0.8.0:a5b87ebf)
 test_begin
 must with_plugin
 own=$(sed -n 's/^project(lockstep VERSION \([0-9.]*\) .*/\1/p' "$LS_ROOT/CMakeLists.txt")
@@ -83,7 +83,7 @@ for release in "${releases[@]}"; do
         expect "both nodes run this build" eval "! providers | grep -qF ${old#*=}"
         if [ "$how" = crash_in_ddl ]; then expect "no SST for node2" came_back_by_ist 2; else expect "no SST" came_back_by_ist 1 2; fi
         expect_same "the same cluster and member" "$cluster $member" "$(status 2 wsrep_cluster_state_uuid) $(status 2 wsrep_gcomm_uuid)"
-        expect "format 9" has_format 2 9
+        expect "format 10" has_format 2 10
         must sql 1 "INSERT INTO t.k VALUES ('later'); ALTER TABLE t.d ADD later INT"
         for i in 1 2; do expect "node$i has every acknowledged row" nothing_lost "$load" "$i" t.k; done
         expect "equal rows" tables_equal "1 2" t.k t.s t.d

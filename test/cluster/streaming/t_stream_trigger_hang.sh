@@ -1,10 +1,10 @@
 # The server releases the locks of a stream that fails inside a trigger while its tables are still open. DDL that starts at that moment
-# would wait for ever. With patches it ends; without them, the manual's way out works.
+# would wait for ever. With patches it ends.
 # shellcheck shell=bash source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
 NODE_CNF="thread-cache-size=0" # a cached thread would keep the error that the trigger has handled
-[ "${PATCHES:-}" != no ] || node_options cluster.format=9 # from 10 on such a node does not stream
 test_begin
+[ "${PATCHES:-}" != no ] || test_skip "a node without patches does not stream"
 must cluster_start 1
 must client 1 <<'SQL'
 CREATE DATABASE t;
@@ -25,9 +25,4 @@ must wait_until 30 shows "SET @slept"
 sql_within 60 1 "CREATE INDEX v ON t.m (v)" &
 change=$!
 wait "$stream"
-if [ "${PATCHES:-}" = no ]; then
-    sleep 2
-    expect "the statement hangs" shows "CREATE INDEX"
-    must sql_within 20 1 "FLUSH LOCAL TABLES"
-fi
 expect "the statement ends" wait "$change"

@@ -5,7 +5,6 @@
 # shellcheck source=test/cluster/backup.sh
 . "$(dirname "$0")/backup.sh"
 without_switch
-node_options cluster.format=9
 test_begin
 [ "${PATCHES:-}" != no ] || test_skip "a node without patches has no cluster.transparent, and converts no table"
 must with_plugin
@@ -13,15 +12,16 @@ is() { for i in "${@:2}"; do [ "$(status "$i" lockstep_other_engines)" = "$1" ] 
 choose() { ctl_exits 0 "$2" set "cluster.other_engines=$1" && wait_until 30 is "${1,,}" "${@:2}"; }
 new_engine() { sql "$1" "CREATE OR REPLACE TABLE t.n (id INT PRIMARY KEY) ENGINE=MyISAM; SHOW CREATE TABLE t.n" | grep -oP 'ENGINE=\K\w+'; }
 
-must cluster_prepare 1
-NODE_OPTIONS="cluster.format=9;cluster.other_engines=refuse;" must node_prepare 2
+NODE_OPTIONS+="cluster.other_engines=keep;" must cluster_prepare 1
+NODE_OPTIONS="cluster.other_engines=refuse;" must node_prepare 2
 must node_start 1 --wsrep-new-cluster
 must node_start 2
 expect "an option file that differs is named" log_says 2 "has cluster.other_engines=refuse, which only a new cluster takes"
 must sql 1 "CREATE DATABASE t; CREATE TABLE t.old (id INT PRIMARY KEY) ENGINE=Aria; CREATE TABLE t.plain (id INT PRIMARY KEY)"
-expect "at format 9 and without the switch, tables keep their engines" is keep 1 2
+expect "the first node's value holds" is keep 1 2
 must transparent_set yes 1 2
-expect_same "with it they are converted" "convert InnoDB" "$(status 2 lockstep_other_engines) $(new_engine 2)"
+must choose convert 1 2
+expect_same "convert holds with the switch on" InnoDB "$(new_engine 2)"
 for wrong in "other_engines=innodb:convert, refuse or keep" "transparent=enabled:yes or no"; do
     expect "cluster.${wrong%:*} is refused" ctl_exits 3 1 set "cluster.${wrong%:*}"
     expect "with the values that work" ctl_said "expected ${wrong#*:}"

@@ -27,11 +27,13 @@ old_seqno=$(status 2 wsrep_last_committed) old_rows=$(rows 2)
 CTL=$released/lockstepctl must eventually archives "$old_seqno"
 
 swap stop 1 2
+changes 1
 swap kill 3 1
+changes 2
 swap kill 1 2 "$old"
 swap stop 2 1
 swap stop 1 2
-expect "the cluster keeps its format" has_format 1 9
+expect "the cluster keeps its format" has_format 1 10
 expect "the old arbitrator prevents a higher one" ctl_exits 4 1 upgrade-format --yes
 expect "  and is named" ctl_said arbitrator4
 
@@ -41,9 +43,7 @@ must node_stop 4
 must arbitrator_of "$built" 4
 must wait_until 60 arbitrator_counts 4 1
 expect "upgrade-format works under writes" eventually ctl_exits 0 1 upgrade-format --yes
-for i in 1 2 3; do expect "node$i has format 10" wait_until 10 has_format "$i" 10; done
-has_switch() { [ "$(status "$1" lockstep_transparent)" = ON ]; }
-[ "${PATCHES:-}" = no ] || for i in 1 2 3; do expect "and node$i has cluster.transparent" wait_until 30 has_switch "$i"; done
+for i in 1 2 3; do expect "node$i has format 11" wait_until 10 has_format "$i" 11; done
 must load_grows raising
 load_stop raising
 for i in 1 2 3; do expect "node$i has every acknowledged row" nothing_lost raising "$i" t.k; done

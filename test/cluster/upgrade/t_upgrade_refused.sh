@@ -1,18 +1,18 @@
 # shellcheck shell=bash
-# This release does not join a cluster of format 8, with its log or without, as a node or as an arbitrator, and leaves the data as it
-# was. The test then takes the way out that leads through 0.7.0; start_old_epoch takes the other one.
+# This release does not join a cluster of format 9, with its log or without, as a node or as an arbitrator, and leaves the data as it
+# was. The test then takes the way out that leads through 0.8.0; start_old_epoch takes the other one.
 # shellcheck source=test/cluster/upgrades.sh
 . "$(dirname "$0")/upgrades.sh"
 test_begin
 must with_plugin
-NODE_OPTIONS+="cluster.format=8;"
+NODE_OPTIONS+="cluster.format=9;"
 use_release $PREVIOUS
 must cluster_prepare 2
 release_launch
-must sed -i 's/cluster.format=8;//' "$(node_dir 1)/my.cnf" "$(node_dir 2)/my.cnf"
+must sed -i 's/cluster.format=9;//' "$(node_dir 1)/my.cnf" "$(node_dir 2)/my.cnf"
 must arbitrator_of "$released" 3
 must wait_until 60 arbitrator_counts 3 1
-must has_format 1 8
+must has_format 1 9
 must sql 2 "INSERT INTO t.k VALUES ('before')"
 data=$(node_dir 2)/data
 contents() { (cd "$data" && cksum grastate.dat t/*) | cksum; }
@@ -30,7 +30,7 @@ goes_back() {
     must sql 1 "INSERT INTO t.k VALUES (UUID())"
     log_mark 2
     must node_start 2 "$old"
-    expect "  0.7.0 continues on its files" came_back_by_ist 2
+    expect "  0.8.0 continues on its files" came_back_by_ist 2
 }
 
 say "  a node with its log"
@@ -39,7 +39,7 @@ before=$(contents)
 must keep_log "$data"
 log_mark 1 2
 node_launch 2
-expect "it waits, and names both ways out" wait_until 30 log_adds 2 "waiting for .*files have cluster format 8.*$WAYS_OUT"
+expect "it waits, and names both ways out" wait_until 30 log_adds 2 "waiting for .*files have cluster format 9.*$WAYS_OUT"
 expect "  outside the cluster" has_size 2
 must node_stop 2
 expect_same "  its tables and position are unchanged" "$before" "$(contents)"
@@ -53,7 +53,7 @@ before=$(contents)
 log_mark 2
 node_launch 2
 expect "it exits" ends_within 60 2
-expect "  and names both ways out" log_adds 2 "Not joining the cluster: it has cluster format 8.*$WAYS_OUT"
+expect "  and names both ways out" log_adds 2 "Not joining the cluster: it has cluster format 9.*$WAYS_OUT"
 node_kill 2
 expect_same "  its tables and position are unchanged" "$before" "$(contents)"
 expect "  the cluster does not keep it" wait_until 30 has_size 2
@@ -64,19 +64,19 @@ must node_stop 3
 must keep_log "$(arbitrator_state 3)"
 log_mark 3
 must arbitrator_of "$built" 3
-expect "it waits, and names both ways out" wait_until 30 log_adds 3 "files have cluster format 8.*$WAYS_OUT"
+expect "it waits, and names both ways out" wait_until 30 log_adds 3 "files have cluster format 9.*$WAYS_OUT"
 expect "  outside the cluster" has_size 2
 must node_stop 3
 expect "  its log is unchanged" has_kept_log "$(arbitrator_state 3)"
 must arbitrator_of "$built" 4
 expect "a new one exits" ends_within 30 4
-expect "  and names both ways out" log_says 4 "Not joining the cluster: it has cluster format 8.*$WAYS_OUT"
+expect "  and names both ways out" log_says 4 "Not joining the cluster: it has cluster format 9.*$WAYS_OUT"
 must arbitrator_of "$released" 3
-expect "0.7.0 continues on the first one's files" wait_until 60 arbitrator_counts 3 1
+expect "0.8.0 continues on the first one's files" wait_until 60 arbitrator_counts 3 1
 
-say "  the way through 0.7.0"
+say "  the way through 0.8.0"
 PROVIDER=$released/liblockstep.so expect "its upgrade-format works" eventually ctl_exits 0 1 upgrade-format --yes
-must wait_until 10 has_format 2 9
+must wait_until 10 has_format 2 10
 must node_stop 3
 must arbitrator_of "$built" 3
 expect "the arbitrator is upgraded" wait_until 60 arbitrator_counts 3 1

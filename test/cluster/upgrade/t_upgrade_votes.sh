@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# At cluster format 9 this release votes like the previous one, and it replays the results that the previous one has stored.
+# At cluster format 10 this release votes like the previous one, and it replays the results that the previous one has stored.
 # shellcheck source=test/cluster/upgrades.sh
 . "$(dirname "$0")/upgrades.sh"
 test_begin
@@ -38,4 +38,4 @@ must sql 1 "TRUNCATE t.twice"
 expect "upgraded nodes wait for their directories" wait_until 30 eval 'log_adds 2 "It is applied again" && log_adds 3 "It is applied again"'
 must chmod u+w "$(node_dir 2)/data/t" "$(node_dir 3)/data/t"
 expect "  and then truncate the table too" all_stay
-expect "the format is still 9" has_format 1 9
+expect "the format is still 10" has_format 1 10

@@ -37,7 +37,7 @@ say "  the format is raised"
 must wait_until 20 has_writer
 since=$(writers_now)
 expect "upgrade-format works" ctl_exits 0 1 upgrade-format --yes
-for i in 1 2 3; do must wait_until 10 has_format "$i" 10; done
+for i in 1 2 3; do must wait_until 10 has_format "$i" 11; done
 sleep 1
 read -r _ moves _ gap <<<"$(writers_judged "$since")"
 say "    $gap ms without a writer"

@@ -10,7 +10,7 @@ def pod($case; $name; $text):
         uid: "uid\($name[2:])", address: "ip\($name[2:])", template: "new", phase: "started", running: true, restarts: 0, ready: true, available: true,
         health: (if $name == "db-arbitrator-0" then null else {
             up: true, writer: false, cluster_status: "Primary", state: "Synced", missing: ($case.missing // []), jobs: {},
-            member_rows: [($case.view // ($case.pods | keys))[] | {name: ., self: (. == $name), role: "voter", format_supported: ($case.supported // 10)}]
+            member_rows: [($case.view // ($case.pods | keys))[] | {name: ., self: (. == $name), role: "voter", format_supported: ($case.supported // 11)}]
         } end)
     }; . * ($words[0][$word] // error("\($case.case): words.json lacks \($word)")));
 
@@ -30,7 +30,6 @@ def result:
     if .observe == null then document | planner::plan
     elif .observe == "pod" then .given | observer::pod
     elif .observe == "health" then {health: (.given | observer::health)}
-    elif .observe == "format_witness" then {witness: [document | observer::format_witness]}
     elif .observe == "endpoints" then {endpoints: [.given | observer::endpoints]}
     else . as $case | .given | observer::document($case.env; $case.seen) end;
 

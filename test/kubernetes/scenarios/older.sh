@@ -1,10 +1,10 @@
-# Today's image replaces no pod of a cluster of format 8, and comes over when all pods are deleted, as the controller advises.
+# Today's image replaces no pod of a cluster of format 9, and comes over when all pods are deleted, as the controller advises.
 install_former "$OLDER" older
 before=$(identities)
 pods=$(uids db-{0..2})
 
 must quietly change --set image=localhost/lockstep:next
-expect "the controller refuses" within 300 says "has format 8 and the image needs 9" controller_log
+expect "the controller refuses" within 300 says "has format 9 or lower and the image needs 10" controller_log
 expect_same "and has replaced no pod" "$pods" "$(uids db-{0..2})"
 expect "the cluster never lost quorum" kept_writing 2
 

@@ -314,8 +314,7 @@ static enum ls_failure_step step_after_shortage(const struct world *w, const str
                  : is_primary(w, n) ? LS_OTHERS_PENDING
                                     : LS_OTHERS_CUT_OFF,
         .is_local = abstains(result),
-        .is_traceless = ls_vote_is_void(result),
-        .take_local = true};
+        .is_traceless = ls_vote_is_void(result)};
 
     return ls_failure_rule(&own, &others);
 }

@@ -57,6 +57,10 @@ static void test_format_follows_raise(void **state)
     assert_int_equal(needs(*state), 3);
     store(*state, 5);
     assert_int_equal(needs(*state), 4);
+    store(*state, 10); /* release 0.8.0 reads up to 9 */
+    assert_int_equal(needs(*state), 9);
+    store(*state, 11);
+    assert_int_equal(needs(*state), 10);
 }
 
 /* The entry that raised the format was never committed, and is truncated. */

@@ -4,6 +4,7 @@
 #include "gcomm/wire/frame.h"
 #include "gcomm/wire/hello.h"
 
+#include <netinet/in.h>
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -140,11 +141,54 @@ static void test_earlier_releases_are_refused(void **state)
     assert_int_equal(refusal(start_at(1, OLD), OLD - 1), LS_REFUSED_REMOVED);
 }
 
+/* Returns whether a node that offers only the newest version takes this refusal for that of an
+ * earlier release. */
+static bool is_from_old_release(const char *text)
+{
+    struct sockaddr_in at = {.sin_family = AF_INET, .sin_addr.s_addr = htonl(INADDR_LOOPBACK)};
+    socklen_t size = sizeof(at);
+    const int listener = socket(AF_INET, SOCK_STREAM, 0);
+    struct node *n = start_at(1, OLD - 1);
+    uint8_t frame[LS_REFUSED_FRAME_MAX];
+    bool is_noted = false;
+
+    assert_int_equal(bind(listener, (struct sockaddr *)&at, size), 0);
+    assert_int_equal(listen(listener, 1), 0);
+    assert_int_equal(getsockname(listener, (struct sockaddr *)&at, &size), 0);
+    node_call(n, offer_only_new, NULL);
+    node_know_port(n, ntohs(at.sin_port));
+    const int fd = accept(listener, NULL, NULL);
+    const size_t length = ls_refused_encode(LS_REFUSED_OTHER, text, frame, sizeof(frame));
+    assert_int_equal(send(fd, frame, length, MSG_NOSIGNAL), length);
+    while (raw_receive(fd, frame, sizeof(frame), 0) > 0) {
+    }
+    node_call(n, ask_old_release, &is_noted);
+    close(fd);
+    close(listener);
+    node_stop(n);
+    return is_noted;
+}
+
+/* These are the words of 0.7.0, of 0.8.0 and of a later release. The refusing node need not dial
+ * this one, so its refusal may be the only sign of it. */
+static void test_refusal_shows_old_release(void **state)
+{
+    assert_true(is_from_old_release("no common protocol version: one node supports 11 to 11, the "
+                                    "other 2 to 9. Upgrade the older node"));
+    assert_true(is_from_old_release("the protocol versions differ: one node supports 11 to 11, the "
+                                    "other 9 to 10. Upgrade the older node"));
+    assert_false(is_from_old_release("the protocol versions differ: one node supports 11 to 11, "
+                                     "the other 98 to 99. Upgrade the older node"));
+    assert_false(is_from_old_release("the protocol versions differ: one node supports "));
+    assert_false(is_from_old_release("too many nodes"));
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_accepted),
         cmocka_unit_test(test_earlier_releases_are_refused),
+        cmocka_unit_test(test_refusal_shows_old_release),
         cmocka_unit_test(test_old_connects_after_raise),
         cmocka_unit_test(test_node_behind_raise_connects),
     };

@@ -15,7 +15,7 @@
 #define VOTE LS_STEP_VOTE
 
 /* Without further words it is an applier's rows, with an unknown error and no trace, on a patched
- * server, at the newest cluster format, before any vote. */
+ * server, before any vote. */
 static const struct {
     const char *name, *own, *others;
     enum ls_failure_step step;
@@ -44,8 +44,6 @@ static const struct {
     {"and no node has them", "stored", "failed local traceless", ACCEPT},
     {"at a shutdown", "stored", "closed", LEAVE},
     {"a corrupt table", "damage", "applied", LEAVE},
-    {"a replay at format 9", "client", "old", REPEAT},
-    {"without patches at format 9", "stored", "old", LEAVE},
 
     {"FLUSH LOGS", "ddl system immaterial", "", PASS},
     {"that has succeeded elsewhere", "ddl data immaterial", "applied", PASS},
@@ -66,9 +64,6 @@ static const struct {
     {"an unknown storage engine", "ddl", "applied", LEAVE},
     {"an error of the client's session", "ddl client", "applied", REPEAT},
     {"a mistake of no known class", "ddl left", "failed alike local", ACCEPT},
-    {"no space at format 9", "ddl system covered", "old", REPEAT},
-    {"also on the origin", "ddl system", "old origin", VOTE},
-    {"a mistake at format 9", "ddl", "old", VOTE},
 };
 
 static bool has(const char *words, const char *word)
@@ -101,8 +96,7 @@ static struct ls_others others_of(const char *w)
                                                            : LS_OTHERS_PENDING,
                               .is_alike = has(w, "alike"),
                               .is_local = has(w, "local"),
-                              .is_traceless = has(w, "traceless"),
-                              .take_local = !has(w, "old")};
+                              .is_traceless = has(w, "traceless")};
 }
 
 static void test_cases(void **state)
@@ -142,25 +136,22 @@ static void check_promises(const struct ls_own_outcome *own, const struct ls_oth
     if (others->state >= LS_OTHERS_CUT_OFF) { /* a node votes once */
         assert_int_not_equal(step, VOTE);
     }
-    if (others->state == LS_OTHERS_ORIGIN_FAILED && others->take_local) { /* no endless stall */
+    if (others->state == LS_OTHERS_ORIGIN_FAILED) { /* no endless stall */
         assert_int_not_equal(step, REPEAT);
     }
     if (others->state == LS_OTHERS_FAILED && others->is_local) {
         assert_int_not_equal(step, REPEAT);
     }
-    if (!own->is_statement && own->cause != LS_CAUSE_DATA && !others->take_local) {
-        assert_int_not_equal(step, VOTE); /* that vote could discard a commit */
-    }
 }
 
 static void test_all_inputs(void **state)
 {
-    for (unsigned i = 0; i < 3 * 4 * 6 << 8; i++) {
+    for (unsigned i = 0; i < 3 * 4 * 6 << 7; i++) {
         struct ls_own_outcome own;
         struct ls_others others;
-        bool *const flags[] = {&own.is_of_system,    &own.can_repeat,   &own.is_statement,
-                               &own.has_client,      &others.is_alike,  &others.is_local,
-                               &others.is_traceless, &others.take_local};
+        bool *const flags[] = {&own.is_of_system,   &own.can_repeat,  &own.is_statement,
+                               &own.has_client,     &others.is_alike, &others.is_local,
+                               &others.is_traceless};
         unsigned n = i;
 
         own.cause = (enum ls_error_cause)take(&n, 3);

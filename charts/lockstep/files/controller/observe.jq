@@ -53,12 +53,6 @@ def document($env; $seen): {
 def endpoints:
     (.members - [.name + "-arbitrator-0"])[] as $name | .pods[$name] | select(.address != null and .phase != "ending") | "\($name) \(.address)";
 
-# Prints the address of a node to ask for the cluster format, if the image needs one and no health endpoint shows it, as up to 0.7.0.
-def format_witness:
-    select(.lowest_format != null and .has_root_password)
-    | [(.pods // {})[] | select(.health.cluster_status == "Primary")]
-    | select(all(.[]; .health.format == null)) | .[0].address // empty;
-
 # The input is the text of /health. What is no report becomes {}.
 def health:
     [try fromjson catch null][0]

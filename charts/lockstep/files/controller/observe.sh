@@ -57,8 +57,5 @@ observe() {
         document=$(jq -L "$HERE" --arg pod "$pod" --rawfile answer <(echo "$answer") \
             'include "observe"; .pods[$pod].health = ($answer | health)' <<<"$document") || return
     done < <(jq -L "$HERE" --raw-output 'include "observe"; endpoints' <<<"$document")
-    address=$(jq -L "$HERE" --raw-output 'include "observe"; format_witness' <<<"$document") || return
-    answer=''
-    [ -z "$address" ] || answer=$(as_root status --host "$address" --json 2>/dev/null | jq .format)
-    jq --argjson format "${answer:-null}" '.format_by_sql = $format' <<<"$document"
+    echo "$document"
 }

@@ -6,7 +6,6 @@
 #   secrets.tls, .auth, .health  `name` and `state` (protected, unprotected, missing); absent for a Secret of the user's own
 #   has_root_password            the controller has mounted it
 #   lowest_format                the oldest cluster format that the image joins; null up to 0.7.0, which joins any
-#   format_by_sql                the cluster format, asked only if no `health` has it
 #   sets[NAME]                   the `revision` of its manifest, and the `template` that new pods get
 #   claims[NAME]                 whether it is labelled as `removed`, and whether it is `ending`
 #   pods[NAME]                   `uid`, `address`, `template`, and
@@ -133,19 +132,17 @@ def await_departures:
      | select(is_former($pod)) | wait("waiting for \($pod) to leave the cluster"));
 
 def primary_health: [.pods[nodes[]].health | select(.cluster_status == "Primary")];
-def cluster_format: [primary_health[].format // empty][0] // .format_by_sql;
+# Up to 0.7.0 a health endpoint shows none.
+def cluster_format: [primary_health[].format // empty][0];
 def raise_command: "'\(kubectl) exec \(.members[0]) -- lockstepctl upgrade-format --yes'";
 
 # A new pod could not join a running cluster of an older format. Without a primary component all pods go together, which raises it.
 def await_format:
     select(.lowest_format != null and primary_health != [] and any(.members[] as $pod | is_outdated($pod); .))
-    | if cluster_format == null then
-          wait("no pod is replaced, because the cluster format cannot be read. Put root's present password into the Secret")
-      elif cluster_format < .lowest_format then
-          wait("no pod is replaced, because the cluster has format \(cluster_format) and the image needs \(.lowest_format)."
-              + " Either upgrade to the image of Lockstep 0.7.0 first, and run \(raise_command)."
-              + " Or, with an outage, run '\(kubectl) delete pods --selector lockstep/member-of=\(.name)'")
-      else empty end;
+    | select((cluster_format // 0) < .lowest_format)
+    | wait("no pod is replaced, because the cluster has format \(cluster_format // "9 or lower") and the image needs \(.lowest_format)."
+          + " Either upgrade to the image of Lockstep 0.8.0 first, and run \(raise_command)."
+          + " Or, with an outage, run '\(kubectl) delete pods --selector lockstep/member-of=\(.name)'");
 
 # Says why the rollout cannot go on.
 def obstacle:

@@ -247,8 +247,7 @@ static enum ls_ctl_exit print_result(const struct restore *r, bool done)
                         settings->transparent == LS_SWITCH_UNKNOWN
                             ? json_null()
                             : json_boolean(settings->transparent == LS_SWITCH_ON));
-    const enum ls_engine_policy engines = ls_engine_policy_in_force(
-        settings->other_engines, settings->transparent == LS_SWITCH_ON, LS_RECORD_FORMAT);
+    const enum ls_engine_policy engines = ls_engine_policy_in_force(settings->other_engines);
     json_object_set_new(result, "other_engines",
                         settings->transparent == LS_SWITCH_UNKNOWN
                             ? json_null()

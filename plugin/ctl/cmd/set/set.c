@@ -70,34 +70,6 @@ static enum ls_ctl_exit set_everywhere(const struct ls_set_request *r, bool may_
     return ls_set_running_on(c.nodes, c.count, r);
 }
 
-/* Below the newest format, the plan cannot tell that choice from the former default. */
-static bool declines_switch(const struct ls_ctl_node *n, const struct ls_set_request *r)
-{
-    bool on = true;
-
-    for (const struct ls_set_pair *p = r->pairs; p < r->pairs + r->count; p++) {
-        (void)(strcmp(p->name, "cluster.transparent") == 0 && ls_option_parse_bool(p->value, &on));
-    }
-    return !on && ls_ctl_status_is(n, "lockstep_transparent", "OFF") &&
-           ls_ctl_status_number(n, "lockstep_format", LS_RECORD_FORMAT) < LS_RECORD_FORMAT;
-}
-
-/* Each node keeps the choice by itself, and the first one may be stopped or rebuilt by the time of
- * the raise. A node that does not answer hears of it from the other nodes. */
-static void decline_on_others(void)
-{
-    LS_AUTO_BY(ls_ctl_cluster_close) struct ls_ctl_cluster c = {};
-
-    (void)ls_ctl_cluster_open(&c);
-    (void)ls_ctl_cluster_warn(&c);
-    LS_EACH_NODE (n, &c) {
-        if (n != c.nodes[0] && n->mysql != NULL &&
-            !ls_ctl_set_provider_option(n, "cluster.transparent", "no")) {
-            ls_ctl_warn("%s has not kept that choice: %s", n->name, n->error);
-        }
-    }
-}
-
 static enum ls_ctl_exit set_running(const struct ls_set_request *r, bool may_share)
 {
     struct ls_error err;
@@ -109,11 +81,7 @@ static enum ls_ctl_exit set_running(const struct ls_set_request *r, bool may_sha
         return set_everywhere(r, may_share);
     }
     LS_AUTO_NODE struct ls_ctl_node *n = ls_ctl_open_first();
-    LS_TRY(n != NULL ? ls_set_running_on(&n, 1, r) : LS_CTL_FAILED);
-    if (declines_switch(n, r)) {
-        decline_on_others();
-    }
-    return LS_CTL_OK;
+    return n != NULL ? ls_set_running_on(&n, 1, r) : LS_CTL_FAILED;
 }
 
 /* Only a server knows whether an unlisted name is a misspelt one. */

@@ -87,7 +87,7 @@ static enum ls_rc add_with_session(struct ls_provider *p, struct ls_trx *toi,
     size_t size = 0;
 
     void *events =
-        ls_session_settings_attach(p, action->ptr, action->len, zone, path, mode_in_force, &size);
+        ls_session_settings_attach(action->ptr, action->len, zone, path, mode_in_force, &size);
     free(path);
     enum ls_rc rc = ls_ws_add_data(toi->builder, events, size, true);
     free(events);

@@ -13,9 +13,6 @@
 #include "plugin/sql/head.h"
 #include "wsrep/base/hash.h"
 
-/* The first format whose appliers all read a record. */
-#define LS_FORMAT_SETTINGS 10
-
 /* The size up to which a server accepts a query event with a record, as older appliers pass it. */
 #define LS_SETTINGS_OLDER_MAX 400
 
@@ -109,8 +106,8 @@ void ls_settings_append_name(struct ls_edit *text, const char *name);
  * value, and nothing was appended. */
 bool ls_settings_append(struct ls_edit *list, const struct ls_variable *v, const char *value);
 
-/* Appends the settings that belong into a statement's text, where the readers of a log see them,
- * and appliers below LS_FORMAT_SETTINGS too: those that the session has changed, or that are seldom
+/* Appends the settings that belong into a statement's text, where the readers of a log see them:
+ * those that the session has changed, or that are seldom
  * changed at all. It leaves out what a supported series lacks. */
 void ls_settings_append_unusual(struct ls_edit *list, const struct ls_variables *all,
                                 const struct ls_variable_values *session,

@@ -31,34 +31,28 @@ static void changed(struct ls_provider *p, bool on)
     ls_sequence_values_follow(on);
 }
 
-/* is_implied: a bootstrap without a saved value would have the switch off too. */
-static void keep(struct ls_provider *p, int64_t since, bool is_implied)
+static void keep(struct ls_provider *p, int64_t since)
 {
     struct ls_error err = {};
     struct ls_gtid last;
     const enum ls_rc rc =
         ls_recovery_mark_read(ls_saved_state_dir(p->data.saved), LS_MARK_TRANSPARENT, &last, NULL);
-    const bool is_kept =
-        rc == LS_E_NOTFOUND ? since == 0 && is_implied : rc == LS_OK && last.seqno == since;
+    const bool is_kept = rc == LS_OK && last.seqno == since;
 
     while (!is_kept && ls_unrecorded_waits(ls_node_transparent_keep(p, since, &err),
                                            "the value of cluster.transparent", &err)) {
     }
 }
 
-/* Keeps the value for a bootstrap without a log, and logs it. before: -1 at the start.
- *
- * Below LS_FORMAT_SWITCH_DEFAULT a saved `no` counts as the operator's choice, so the former
- * default is not saved. */
+/* Keeps the value for a bootstrap without a log, and logs it. before: -1 at the start. */
 static void note(struct ls_provider *p, int64_t before, int64_t since)
 {
     ls_mutex_lock(&p->lock);
     const bool given = p->settings.transparent_given, asked = p->settings.transparent;
-    const bool is_default_on = p->cluster.config.format >= LS_FORMAT_SWITCH_DEFAULT;
     ls_mutex_unlock(&p->lock);
 
-    keep(p, since, !asked && !is_default_on);
-    if (before < 0 && since == 0 && is_default_on && !given && !ls_node_transparent_is_possible()) {
+    keep(p, since);
+    if (before < 0 && since == 0 && !given && !ls_node_transparent_is_possible()) {
         ls_info("cluster.transparent is off, and this server lacks the patches that it needs");
     }
     if (since != 0 || before > 0) {
