@@ -16,7 +16,7 @@ void ls_net_send_report(struct ls_net *net, const struct ls_uuid *to, const stru
     }
     /* Even and not 0, unlike the values of the other PINGs. */
     ls_conn_signal(p->main, LS_FRAME_PING, (uint64_t)ls_clock_us() * 2);
-    ls_conn_send(p->main, frame, ls_report_encode(r, frame));
+    ls_conn_send(p->main, frame, ls_report_encode(r, p->main->version, frame));
 }
 
 void ls_report_pong(struct conn *c, uint64_t value)
@@ -30,9 +30,10 @@ void ls_report_pong(struct conn *c, uint64_t value)
 
 bool ls_report_frame(struct conn *c, const struct ls_frame *f, const uint8_t *body)
 {
+    struct ls_report_texts texts;
     struct ls_report r;
 
-    if (f->payload_size != 0 || !ls_report_decode(body, f->body_size, &r)) {
+    if (f->payload_size != 0 || !ls_report_decode(body, f->body_size, c->version, &r, &texts)) {
         return false;
     }
     if (c->net->cb.report != NULL) {

@@ -31,6 +31,7 @@ ls_fuzz(encrypted LINK ls_log -Wl,--wrap=ls_cipher_random -Wl,--wrap=ls_os_rando
 ls_fuzz(identity LINK ls_log)
 ls_fuzz(wire LINK ls_wire)
 ls_fuzz(hello LINK ls_wire)
+ls_fuzz(report LINK ls_wire)
 ls_fuzz(compress LINK ls_wire)
 ls_fuzz(core SOURCES core_draw.c LINK ls_wire ls_simkit)
 # The node that strangers meet: its clock, whom it dials and what names give are the target's.
