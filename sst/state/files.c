@@ -154,8 +154,6 @@ static const struct ls_state_file marks[] = {
     /* On a node that has [followed an asynchronous source](async-source.md): lets it recognize its
        source's transactions after a crash, and says whether its position is in doubt */
     [LS_MARK_SOURCE] = ROW("lockstep-source.dat", NODE, WITH_DATABASE, REMOVED, REMOVED),
-    /* Left by release 0.3.0; a start removes it */
-    [LS_MARK_REPLICATED] = ROW("lockstep-replicated.dat", NODE, WITH_DATABASE, REMOVED, REMOVED),
 };
 
 /* The next version of one of these files, while it is written */

@@ -59,7 +59,6 @@
 
 enum ls_recovery_mark {
     LS_MARK_NO_QUORUM,
-    LS_MARK_REPLICATED, /* of release 0.3.0; only ever removed */
     LS_MARK_REPORTED,
     LS_MARK_GTID_DOMAIN,
     LS_MARK_CHANGED,

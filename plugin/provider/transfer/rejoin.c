@@ -55,8 +55,6 @@ enum ls_rc ls_rejoin_settle(struct ls_provider *p, const char *state_dir, struct
                             "another SST",
                             rc == LS_E_BUSY ? "its script is still running" : why.text);
     }
-    /* After a downgrade, release 0.3.0 would take it as leave to replace this database. */
-    (void)ls_recovery_mark_clear(dirs.data, LS_MARK_REPLICATED, NULL);
     p->data.rejoin_failed = action != LS_KEPT_NOTHING;
     if (action == LS_KEPT_PUT_BACK) {
         ls_info("The SST of the last start was not completed. The data from before it are "
