@@ -18,7 +18,7 @@
 #include <stdint.h>
 
 #define LS_BATCH_FULL 32 /* write-sets; more would save next to nothing */
-#define LS_YIELD_PAUSE_US 1000000
+constexpr int64_t LS_YIELD_PAUSE_US = 1'000'000;
 
 struct ls_batch {
     int64_t now_us;

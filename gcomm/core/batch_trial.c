@@ -1,11 +1,11 @@
 /* See batch_trial.h. */
 #include "gcomm/core/batch_trial.h"
 
-#define SETTLE_US 20000 /* a change of the period first fills or empties the queues */
-#define STARVED_US 100
-#define WAKEUP_MAX_US 1000 /* so that one stall of the machine is soon forgotten */
-#define PERIOD_WAKEUPS 36  /* a transaction waits for a CPU about so often in any case */
-#define PERIOD_PER_OPEN_US 500
+constexpr int64_t SETTLE_US = 20'000; /* a change of the period first fills or empties the queues */
+constexpr int64_t STARVED_US = 100;
+constexpr int64_t WAKEUP_MAX_US = 1000; /* so that one stall of the machine is soon forgotten */
+#define PERIOD_WAKEUPS 36 /* a transaction waits for a CPU about so often in any case */
+constexpr int64_t PERIOD_PER_OPEN_US = 500;
 #define DEEP_SHARE 8  /* one entry in so many */
 #define GAIN_MIN 0.05 /* at a tie, no write-set waits */
 #define GAIN_MAX 0.5  /* that one trial can show */

@@ -11,9 +11,9 @@
 
 #include <stdint.h>
 
-#define LS_BATCH_WINDOW_US 100000
-#define LS_BATCH_PERIOD_MIN_US 2000
-#define LS_BATCH_PERIOD_MAX_US 8000
+constexpr int64_t LS_BATCH_WINDOW_US = 100'000;
+constexpr int64_t LS_BATCH_PERIOD_MIN_US = 2000;
+constexpr int64_t LS_BATCH_PERIOD_MAX_US = 8000;
 #define LS_BATCH_DEEP 4 /* fewer write-sets in flight make no batch that is worth a wait */
 
 /* What a node has done since it started. All of these only grow. */

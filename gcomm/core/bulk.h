@@ -5,10 +5,13 @@
 #include "gcomm/core/internal.h"
 
 #define BIG_DONE 256
-#define BULK_TRANSIT_US 200000 /* plus 0.2 us a byte: it may be in flight when it is ordered */
-#define BULK_TRANSIT_MAX_US 3000000
-#define BULK_ASK_US 5000000    /* the leader asks the origin about one that makes no progress */
-#define BULK_LIMIT_US 30000000 /* a buffered payload that is never submitted is dropped */
+constexpr int64_t BULK_TRANSIT_US =
+    200'000; /* plus 0.2 us a byte: it may be in flight when it is ordered */
+constexpr int64_t BULK_TRANSIT_MAX_US = 3'000'000;
+constexpr int64_t BULK_ASK_US =
+    5'000'000; /* the leader asks the origin about one that makes no progress */
+constexpr int64_t BULK_LIMIT_US =
+    30'000'000; /* a buffered payload that is never submitted is dropped */
 #define WRITE_BYTES_PER_US                                                                         \
     200 /* a node that writes a large payload to its log is silent for so long */
 

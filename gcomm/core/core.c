@@ -37,8 +37,10 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define STALL_US 100000        /* a longer gap between two steps means that this process stalled */
-#define STALL_DRAIN_US 1000000 /* messages that queued up in a stall are read by then */
+constexpr int64_t STALL_US =
+    100'000; /* a longer gap between two steps means that this process stalled */
+constexpr int64_t STALL_DRAIN_US =
+    1'000'000;                            /* messages that queued up in a stall are read by then */
 #define TERM_LEAP_MAX (UINT64_C(1) << 32) /* more elections than a node can have missed */
 
 void ls_core_params_default(struct ls_core_params *p)

@@ -44,9 +44,9 @@ struct ls_core;
 /* The least time between two writers. The first one's last answer may be repeated for
  * LS_HEALTH_WRITER_FRESH_US (plugin/health/sampler.h), and it learns of a closed connection late.
  */
-#define LS_CORE_HOLD_US 250000
+constexpr int64_t LS_CORE_HOLD_US = 250'000;
 #define LS_CORE_MAX_EVICTED 32
-#define LS_CORE_SUSPECT_US 5000000 /* the default of suspect_us, which is Galera's */
+constexpr int64_t LS_CORE_SUSPECT_US = 5'000'000; /* the default of suspect_us, which is Galera's */
 
 /* What follows any advice to force a primary component (rule 17, epochs). */
 #define LS_ADVICE_MISSING_NODES                                                                    \

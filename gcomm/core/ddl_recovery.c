@@ -18,7 +18,7 @@
 #include "gcomm/core/peers.h"
 #include "gcomm/core/quorum.h"
 
-#define SOURCE_WAIT_US 30000000 /* for a better recovery source */
+constexpr int64_t SOURCE_WAIT_US = 30'000'000; /* for a better recovery source */
 
 void core_ddl_recovery_start(struct ls_core *c, bool interrupted_ddl)
 {

@@ -31,8 +31,8 @@
 
 #include <string.h>
 
-#define JITTER_HALF_LIFE_US 10000000
-#define BACKOFF_US 40000 /* between two campaigns, at first */
+constexpr int64_t JITTER_HALF_LIFE_US = 10'000'000;
+constexpr int64_t BACKOFF_US = 40'000; /* between two campaigns, at first */
 #define BACKOFF_DOUBLINGS 5
 #define BACKOFF_LONG_ATTEMPTS 3 /* attempts after which the next may be half a second away */
 

@@ -33,10 +33,10 @@
 #include "gcomm/core/site.h"
 #include "gcomm/core/store.h"
 
-#define FORCE_TIMEOUT_US 10000000
-#define SPLIT_BRAIN_REPEAT_US 300000000
-#define SPLIT_BRAIN_DELAY_US                                                                       \
-    5000000 /* a node that is only moving between components causes no error */
+constexpr int64_t FORCE_TIMEOUT_US = 10'000'000;
+constexpr int64_t SPLIT_BRAIN_REPEAT_US = 300'000'000;
+constexpr int64_t SPLIT_BRAIN_DELAY_US =
+    5'000'000; /* a node that is only moving between components causes no error */
 
 static struct epoch epoch_of(const struct ls_config *config)
 {

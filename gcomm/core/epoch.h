@@ -4,7 +4,7 @@
 
 #include "gcomm/core/internal.h"
 
-#define FORCE_WAIT_US 1000000 /* for the votes of all reachable nodes */
+constexpr int64_t FORCE_WAIT_US = 1'000'000; /* for the votes of all reachable nodes */
 
 /* Before a bootstrap: a joiner without a log stops asking for admission, and takes `former` as its
  * last configuration, so that the new epoch follows that one. Does nothing with NULL. */

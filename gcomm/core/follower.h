@@ -4,7 +4,7 @@
 
 #include "gcomm/core/internal.h"
 
-#define STALE_ACK_US 100000
+constexpr int64_t STALE_ACK_US = 100'000;
 
 void core_follower_become(struct ls_core *c, const struct ls_uuid *leader);
 void core_follower_set_term(struct ls_core *c, uint64_t term);

@@ -8,7 +8,7 @@
 
 /* Long enough for another configuration change to commit first. A request that lasted would raise
  * the format when an old node next stops, long after the command reported that it had failed. */
-#define REQUEST_US 1000000
+constexpr int64_t REQUEST_US = 1'000'000;
 
 uint16_t core_format_at_bootstrap(const struct ls_core *c, const struct ls_uuid *group,
                                   uint16_t wanted)

@@ -10,7 +10,7 @@
 #include <string.h>
 
 /* A request that lasted would remove a node that has returned, when it next stops. */
-#define REQUEST_US 1000000
+constexpr int64_t REQUEST_US = 1'000'000;
 
 static void send_change(struct ls_core *c, const struct ls_uuid *to, enum ls_change_kind kind,
                         const struct ls_node_key *node)

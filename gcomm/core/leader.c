@@ -23,7 +23,7 @@
 #include <string.h>
 
 #define MESSAGE_ENTRIES 512
-#define MESSAGE_BYTES (1024 * 1024)
+constexpr size_t MESSAGE_BYTES = 1024 * 1024;
 #define ENTRY_OVERHEAD 96 /* bytes an entry takes beside its payload, for the window */
 
 void core_leader_propose(struct ls_core *c, enum ls_entry_type type, const struct ls_sub_id *sub,

@@ -4,8 +4,8 @@
 
 #include "gcomm/core/internal.h"
 
-#define PROBE_LIMIT_US 500000
-#define REPROBE_US 5000000
+constexpr int64_t PROBE_LIMIT_US = 500'000;
+constexpr int64_t REPROBE_US = 5'000'000;
 
 /* Appends a new entry to the leader's log, for the next flush to send. `sub` is NULL for an entry
  * of the leader's own. */

@@ -19,9 +19,10 @@
 #include "gcomm/core/reconfigure.h"
 
 #define LEASE_ROUND (UINT64_C(1) << 63)
-#define LEASE_RETRY_US 1000000 /* an answer that takes longer was lost */
-#define MARGIN_US 50000        /* clocks differ by less in election_min_us */
-#define TRANSFER_US 1000000    /* by then a CAMPAIGN message has taken effect, or never will */
+constexpr int64_t LEASE_RETRY_US = 1'000'000; /* an answer that takes longer was lost */
+constexpr int64_t MARGIN_US = 50'000;         /* clocks differ by less in election_min_us */
+constexpr int64_t TRANSFER_US =
+    1'000'000; /* by then a CAMPAIGN message has taken effect, or never will */
 
 static bool answered(struct ls_core *c, const struct ls_uuid *id)
 {

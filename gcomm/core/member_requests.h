@@ -4,7 +4,7 @@
 
 #include "gcomm/core/internal.h"
 
-#define CHANGE_INTERVAL_US 200000
+constexpr int64_t CHANGE_INTERVAL_US = 200'000;
 
 void core_member_requests_set_weight(struct ls_core *c, uint8_t weight);
 void core_member_requests_evict(struct ls_core *c, const struct ls_uuid *id);

@@ -4,12 +4,12 @@
 
 #include "gcomm/core/internal.h"
 
-#define REFUSE_INTERVAL_US 200000
-#define REFUSAL_LOG_US 5000000
-#define JOIN_INTERVAL_US 200000
-#define LEAVE_INTERVAL_US 100000
-#define WELCOME_RETRY_US 2000000
-#define LEAVE_LIMIT_US 4000000
+constexpr int64_t REFUSE_INTERVAL_US = 200'000;
+constexpr int64_t REFUSAL_LOG_US = 5'000'000;
+constexpr int64_t JOIN_INTERVAL_US = 200'000;
+constexpr int64_t LEAVE_INTERVAL_US = 100'000;
+constexpr int64_t WELCOME_RETRY_US = 2'000'000;
+constexpr int64_t LEAVE_LIMIT_US = 4'000'000;
 
 void core_members_propose_config(struct ls_core *c, struct ls_config *next, bool is_view,
                                  bool is_bootstrap);

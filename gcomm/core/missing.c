@@ -11,7 +11,7 @@
 #include <string.h>
 
 /* A request that lasted would forget the node when it next fails. */
-#define REQUEST_US 1000000
+constexpr int64_t REQUEST_US = 1'000'000;
 
 /* A rebuilt node can be admitted at another address before its former self is removed. */
 static struct peer *find_successor(struct ls_core *c, const struct ls_member *m,

@@ -31,28 +31,32 @@
 
 #include <string.h>
 
-#define SAMPLE_US 1000000
-#define STREAK 5               /* samples in a row that name the same member */
-#define MIN_TENURE_US 10000000 /* a new leader does not transfer to an origin before */
-#define UNFIT_US 300000        /* a shorter desync causes no transfer */
-#define SHARE_PERCENT 80       /* of the write-sets of a sample */
-#define SAMPLE_ENTRIES 5       /* fewer are no evidence */
-#define FAR_US 2000            /* a round trip worth saving, with three voters or fewer */
-#define BUSY_ENTRIES 200       /* of a sample: messages worth saving, however near */
+constexpr int64_t SAMPLE_US = 1'000'000;
+#define STREAK 5 /* samples in a row that name the same member */
+constexpr int64_t MIN_TENURE_US =
+    10'000'000;                       /* a new leader does not transfer to an origin before */
+constexpr int64_t UNFIT_US = 300'000; /* a shorter desync causes no transfer */
+#define SHARE_PERCENT 80              /* of the write-sets of a sample */
+#define SAMPLE_ENTRIES 5              /* fewer are no evidence */
+constexpr int64_t FAR_US = 2000;      /* a round trip worth saving, with three voters or fewer */
+#define BUSY_ENTRIES 200              /* of a sample: messages worth saving, however near */
 
-#define LATE_US 150000       /* beyond the usual round trip: a retransmission */
-#define LOST_US 500000       /* a packet lost this long before a request may delay its answer */
-#define LATE_SUM_US 450000   /* lateness of all peers together: more than one lost packet */
-#define LATE_MAX_US 1000000  /* the most lateness that is remembered for one peer */
-#define LATE_FORGET 10       /* lateness decays this many times slower than it accrues */
-#define LATE_BYTES 1048576   /* this much in flight to a peer explains its lateness */
-#define LINK_RETRY_US 500000 /* the CAMPAIGN message may be lost too */
-#define LINK_DECLINE_US 300000000 /* this node declines leadership for so long, */
-#define LINK_HEALTHY_US 2000000   /* unless its link has been healthy for so long */
+constexpr int64_t LATE_US = 150'000; /* beyond the usual round trip: a retransmission */
+constexpr int64_t LOST_US =
+    500'000; /* a packet lost this long before a request may delay its answer */
+constexpr int64_t LATE_SUM_US =
+    450'000; /* lateness of all peers together: more than one lost packet */
+constexpr int64_t LATE_MAX_US = 1'000'000; /* the most lateness that is remembered for one peer */
+#define LATE_FORGET 10                 /* lateness decays this many times slower than it accrues */
+constexpr size_t LATE_BYTES = 1 << 20; /* this much in flight to a peer explains its lateness */
+constexpr int64_t LINK_RETRY_US = 500'000;       /* the CAMPAIGN message may be lost too */
+constexpr int64_t LINK_DECLINE_US = 300'000'000; /* this node declines leadership for so long, */
+constexpr int64_t LINK_HEALTHY_US = 2'000'000;   /* unless its link has been healthy for so long */
 
-#define PREFERRED_WAIT_US 2000000       /* between transfers to the preferred writer; it doubles */
-#define PREFERRED_WAIT_MAX_US 300000000 /* up to this, */
-#define PREFERRED_CALM_US 30000000      /* unless none was needed for so much longer */
+constexpr int64_t PREFERRED_WAIT_US =
+    2'000'000; /* between transfers to the preferred writer; it doubles */
+constexpr int64_t PREFERRED_WAIT_MAX_US = 300'000'000; /* up to this, */
+constexpr int64_t PREFERRED_CALM_US = 30'000'000; /* unless none was needed for so much longer */
 
 void core_placement_reset(struct ls_core *c)
 {

@@ -8,7 +8,8 @@
 
 #include <string.h>
 
-#define REQUEST_US 1000000 /* long enough for another configuration change to commit first */
+constexpr int64_t REQUEST_US =
+    1'000'000; /* long enough for another configuration change to commit first */
 
 static bool set_writer(const struct ls_config *config, const struct ls_uuid *id,
                        struct ls_cluster_plan *plan)

@@ -15,12 +15,12 @@
 
 #include <stdio.h>
 
-#define DEFER_US 5000000      /* then the joiner receives an SST after all */
-#define RETRY_US 1000000      /* of a transfer that had no effect */
-#define ASKING_US 2000000     /* a joiner repeats its request much sooner */
-#define BEHIND_ENTRIES 10000  /* a new leader fetches them before it orders */
-#define LOG_AGAIN_US 10000000 /* a refusal is repeated until the node reacts */
-#define LIST_SIZE 240         /* with its sentence, it fits into one action */
+constexpr int64_t DEFER_US = 5'000'000;      /* then the joiner receives an SST after all */
+constexpr int64_t RETRY_US = 1'000'000;      /* of a transfer that had no effect */
+constexpr int64_t ASKING_US = 2'000'000;     /* a joiner repeats its request much sooner */
+#define BEHIND_ENTRIES 10000                 /* a new leader fetches them before it orders */
+constexpr int64_t LOG_AGAIN_US = 10'000'000; /* a refusal is repeated until the node reacts */
+constexpr size_t LIST_SIZE = 240;            /* with its sentence, it fits into one action */
 
 static struct reach own_reach(const struct ls_core *c)
 {

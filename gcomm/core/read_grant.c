@@ -5,12 +5,14 @@
 #include "gcomm/core/quorum.h"
 #include "gcomm/core/store.h"
 
-#define NEAR_US 1000      /* a round trip that is longer by less hardly delays commits */
-#define LATE_US 10000     /* mean time by which a holder may acknowledge later than a quorum */
-#define STALLED_US 200000 /* and the longest; with READ_LEASE_US, what it can cost a commit */
-#define STRIKES_SLOW 8    /* a hiccup of a disk costs no lease */
+constexpr int64_t NEAR_US = 1000; /* a round trip that is longer by less hardly delays commits */
+constexpr int64_t LATE_US =
+    10'000; /* mean time by which a holder may acknowledge later than a quorum */
+constexpr int64_t STALLED_US =
+    200'000;           /* and the longest; with READ_LEASE_US, what it can cost a commit */
+#define STRIKES_SLOW 8 /* a hiccup of a disk costs no lease */
 #define STRIKES_MAX 16
-#define FORGIVEN_US 5000000
+constexpr int64_t FORGIVEN_US = 5'000'000;
 
 bool core_read_grant_is_reader(const struct ls_config *config, const struct ls_uuid *id)
 {

@@ -5,7 +5,7 @@
 #include "gcomm/core/internal.h"
 
 /* The leader honours a lease for this long. */
-#define READ_LEASE_US 500000
+constexpr int64_t READ_LEASE_US = 500'000;
 /* Marks the READ_REQ rounds that ask for one. */
 #define READ_LEASE_ROUND (UINT64_C(1) << 62)
 

@@ -4,7 +4,7 @@
 
 #include "gcomm/core/internal.h"
 
-#define READ_RETRY_US 300000
+constexpr int64_t READ_RETRY_US = 300'000;
 
 void core_read_index_on_event(struct ls_core *c, uint64_t token);
 void core_read_index_on_request(struct ls_core *c, const struct ls_uuid *from,

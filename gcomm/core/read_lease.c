@@ -12,9 +12,9 @@
 #include "gcomm/core/read_index.h"
 #include "gcomm/core/readers.h"
 
-#define HELD_US (READ_LEASE_US / 10 * 9) /* two clocks may differ by a tenth */
-#define RENEW_US 100000
-#define IDLE_US 2000000 /* without a read for this long, the lease runs out */
+constexpr int64_t HELD_US = READ_LEASE_US / 10 * 9; /* two clocks may differ by a tenth */
+constexpr int64_t RENEW_US = 100'000;
+constexpr int64_t IDLE_US = 2'000'000; /* without a read for this long, the lease runs out */
 
 struct read_view core_read_lease_view(const struct ls_core *c)
 {

@@ -27,8 +27,8 @@
 #include <stdio.h>
 #include <string.h>
 
-#define NEAR_US 5000000
-#define LEAVE_DELAY_US 500000
+constexpr int64_t NEAR_US = 5'000'000;
+constexpr int64_t LEAVE_DELAY_US = 500'000;
 
 bool core_reconfigure_is_quorum_lost(const struct ls_core *c, int64_t limit_us)
 {

@@ -12,7 +12,8 @@
 
 #include <string.h>
 
-#define REQUEST_US 1000000 /* one that lasted would take effect after its command had failed */
+constexpr int64_t REQUEST_US =
+    1'000'000; /* one that lasted would take effect after its command had failed */
 
 /* What a configuration says of a member or a missing node. */
 struct record {

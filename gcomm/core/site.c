@@ -21,7 +21,8 @@
 
 #include <string.h>
 
-#define REQUEST_US 1000000 /* the node that asked may have died before it could withdraw */
+constexpr int64_t REQUEST_US =
+    1'000'000; /* the node that asked may have died before it could withdraw */
 
 /* Marks in the round of a READ_REQ. */
 #define PROBE_ROUND (UINT64_C(1) << 61)    /* leader to the nodes that are to vote */

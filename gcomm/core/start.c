@@ -11,7 +11,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#define WHY_SIZE 320
+constexpr size_t WHY_SIZE = 320;
 #define LAG_MAX 100000 /* write-sets; a database that is further ahead has run without this log */
 
 static const struct ls_gtid no_position = {.seqno = LS_SEQNO_UNDEFINED};

@@ -5,7 +5,8 @@
 
 #include <string.h>
 
-#define OWN_PATIENCE_US 15000000 /* a peer that has said that it is primary may be frozen */
+constexpr int64_t OWN_PATIENCE_US =
+    15'000'000; /* a peer that has said that it is primary may be frozen */
 constexpr int64_t PRECEDENCE_US = 5000000; /* for another cluster to try its list and elect */
 constexpr int64_t ORIGINALS_US = 30000000; /* for listed nodes that start after this one */
 

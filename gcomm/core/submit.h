@@ -5,8 +5,9 @@
 #include "gcomm/core/internal.h"
 
 #define OWN_MAX (LS_CORE_MAX_PENDING + LS_CORE_MAX_BIG)
-#define BULK_CHECK_US 1000000
-#define BULK_RESEND_US 5000000 /* plus 4 us a byte: then an unconfirmed payload is sent again */
+constexpr int64_t BULK_CHECK_US = 1'000'000;
+constexpr int64_t BULK_RESEND_US =
+    5'000'000; /* plus 4 us a byte: then an unconfirmed payload is sent again */
 
 /* Bytes of the large payloads that are known here and not yet ordered. */
 uint64_t core_submit_big_bytes_waiting(struct ls_core *c);

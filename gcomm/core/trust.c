@@ -6,7 +6,7 @@
 #include <string.h>
 
 #define NODE_AT 10 /* RFC 4122 calls the last six bytes of a UUID its node */
-#define NODE_SIZE 6
+constexpr size_t NODE_SIZE = 6;
 
 bool ls_trust_is_empty(const struct ls_trust *t)
 {

@@ -11,10 +11,12 @@
 
 #include <string.h>
 
-#define REPEAT_US 1000000  /* a node that is isolated or not yet running drops the message */
-#define CUT_OFF_US 1000000 /* without connections to a quorum, which a lease needs */
-#define JOINING_US 200000  /* a move that a node learns of with its admission may be old */
-#define SILENCE_HALF_LIFE_US 10000000
+constexpr int64_t REPEAT_US =
+    1'000'000; /* a node that is isolated or not yet running drops the message */
+constexpr int64_t CUT_OFF_US = 1'000'000; /* without connections to a quorum, which a lease needs */
+constexpr int64_t JOINING_US =
+    200'000; /* a move that a node learns of with its admission may be old */
+constexpr int64_t SILENCE_HALF_LIFE_US = 10'000'000;
 
 static void note(const struct ls_core *c, struct self_report *s, enum ls_write_ability value,
                  bool checked)

@@ -11,8 +11,9 @@
 #include "gcomm/core/peers.h"
 #include "gcomm/core/quorum.h"
 
-#define MARGIN_US 50000  /* clocks differ by less in one lease */
-#define EAGER_US 1000000 /* a new writer asks in every tick, since old promises end any moment */
+constexpr int64_t MARGIN_US = 50'000; /* clocks differ by less in one lease */
+constexpr int64_t EAGER_US =
+    1'000'000; /* a new writer asks in every tick, since old promises end any moment */
 
 static bool promise(struct ls_core *c, const struct ls_uuid *to)
 {

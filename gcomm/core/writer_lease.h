@@ -7,8 +7,8 @@
 #include "gcomm/core/internal.h"
 
 /* No option changes these, because all nodes must agree on them. */
-#define WRITER_LEASE_US 500000
-#define WRITER_PROMISE_US (WRITER_LEASE_US + LS_CORE_HOLD_US)
+constexpr int64_t WRITER_LEASE_US = 500'000;
+constexpr int64_t WRITER_PROMISE_US = WRITER_LEASE_US + LS_CORE_HOLD_US;
 
 /* Counts a promise to an unknown node, because the previous process may have given one. Call it at
  * the first step of this process. */

@@ -10,18 +10,18 @@
 
 /* A writer keeps its role this long before a planned move. HAProxy holds a connection that arrives
  * between two writers for a fixed time, and closes it if the next move is in progress then. */
-#define LS_WRITER_SETTLE_US 3000000
+constexpr int64_t LS_WRITER_SETTLE_US = 3'000'000;
 /* A node has been able for so long before it replaces a writer that still runs. Work that all
  * nodes do, such as DDL, ends a little earlier on some. */
-#define LS_WRITER_STEADY_US 2000000
+constexpr int64_t LS_WRITER_STEADY_US = 2'000'000;
 /* A proxy that starts or stops does not do so for all nodes at once. */
-#define LS_WRITER_UNCHECKED_US 3000000
+constexpr int64_t LS_WRITER_UNCHECKED_US = 3'000'000;
 /* The default of writer.stall_timeout. A shorter wait costs clients less than their sessions. */
-#define LS_WRITER_STALL_US 3000000
+constexpr int64_t LS_WRITER_STALL_US = 3'000'000;
 /* A writer's syncs have been slow for so long before it moves. */
-#define LS_WRITER_SLOW_US 10000000
+constexpr int64_t LS_WRITER_SLOW_US = 10'000'000;
 /* An unplanned move counts for so long, and the back-off falls by one step in that time. */
-#define LS_WRITER_MEMORY_US 300000000
+constexpr int64_t LS_WRITER_MEMORY_US = 300'000'000;
 #define LS_WRITER_MOVES_KEPT 16
 
 /* The numbers are sent to other nodes. */

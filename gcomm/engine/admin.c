@@ -12,7 +12,8 @@
 
 #include <string.h>
 
-#define FORCE_RESULT_US 15000000 /* the core ends an attempt earlier, unless it is fetching */
+constexpr int64_t FORCE_RESULT_US =
+    15'000'000; /* the core ends an attempt earlier, unless it is fetching */
 
 static enum ls_rc put(struct ls_engine *e, const struct admin_request *w, struct ls_error *err)
 {

@@ -3,8 +3,8 @@
 
 #include "gcomm/engine/loop.h"
 
-#define LONGEST_US 20000 /* a sync that has stalled raises the mean for a while */
-#define IDLE_US 5000000
+constexpr int64_t LONGEST_US = 20'000; /* a sync that has stalled raises the mean for a while */
+constexpr int64_t IDLE_US = 5'000'000;
 
 void engine_applier_wait_init(struct ls_engine *e)
 {

@@ -4,8 +4,9 @@
 #include "gcomm/core/batch_rule.h"
 #include "gcomm/engine/submit.h"
 
-#define TOLD_US (3 * LS_BATCH_WINDOW_US) /* the leader repeats its period in each window */
-#define TIMER_STEP_US 1000
+constexpr int64_t TOLD_US =
+    3 * LS_BATCH_WINDOW_US; /* the leader repeats its period in each window */
+constexpr int64_t TIMER_STEP_US = 1000;
 
 /* ---- other threads ---- */
 

@@ -28,10 +28,10 @@
 
 /* Limit of the probe. An unanswered connection attempt takes 3 s, but the name servers of a site
  * that has just come up may take longer. */
-#define PROBE_LIMIT_US 30000000
-#define QUIET_US 300000              /* an answer follows a connection at once */
-#define RIVAL_LIMIT_US 10000000      /* a peer that is silent for longer is not probing */
-#define ARBITRATOR_LIMIT_US 15000000 /* then the bootstrap fails */
+constexpr int64_t PROBE_LIMIT_US = 30'000'000;
+constexpr int64_t QUIET_US = 300'000;          /* an answer follows a connection at once */
+constexpr int64_t RIVAL_LIMIT_US = 10'000'000; /* a peer that is silent for longer is not probing */
+constexpr int64_t ARBITRATOR_LIMIT_US = 15'000'000; /* then the bootstrap fails */
 
 /* An operator's word holds for the log that it was given for. */
 static bool ends_at(const struct ls_engine *e, const struct ls_gtid *end)

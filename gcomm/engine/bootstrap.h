@@ -7,7 +7,7 @@
 /* How long an empty node listens for running members. A member redials a missing address at most a
  * second after a failed attempt (gcomm/net/internal.h), and an attempt fails at once if the machine
  * is up. The rest is a margin for slow members. */
-#define BOOTSTRAP_LISTEN_US 1500000
+constexpr int64_t BOOTSTRAP_LISTEN_US = 1'500'000;
 
 /* Starts the probe. LS_EV_BOOTSTRAP follows at a tick, unless an answer forbids it. */
 void engine_bootstrap_start(struct ls_engine *e);

@@ -14,7 +14,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define FIRST_BYTES ((size_t)1 << 20) /* allocated at the first chunk, at most */
+constexpr size_t FIRST_BYTES = 1 << 20; /* allocated at the first chunk, at most */
 
 struct bulk_payload {
     struct bulk_payload *next;

@@ -7,7 +7,7 @@
 /* Buffered bytes of one origin: it may have two of the largest write-sets in flight, behind one
  * that is not committed here yet. */
 #define BULK_RECV_ORIGIN_MAX (UINT64_C(6) << 30)
-#define BULK_RECV_IDLE_US 60000000
+constexpr int64_t BULK_RECV_IDLE_US = 60'000'000;
 
 void engine_bulk_recv_chunk(struct ls_engine *e, const struct ls_uuid *peer,
                             const struct ls_sub_id *sub, uint64_t total, uint64_t payload_hash,

@@ -4,7 +4,7 @@
 
 #include "gcomm/engine/internal.h"
 
-#define BULK_SEND_RETRY_US 200000 /* a broken transfer starts again */
+constexpr int64_t BULK_SEND_RETRY_US = 200'000; /* a broken transfer starts again */
 /* Bytes in flight to one peer; one write-set that is larger comes on top. */
 #define BULK_SEND_PEER_MAX (UINT64_C(32) << 20)
 

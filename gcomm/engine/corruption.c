@@ -53,7 +53,7 @@ bool engine_corruption_find_seqno(struct ls_engine *e, int64_t seqno, struct ls_
 
 /* ---- other programs ---- */
 
-#define FILES_WATCH_US 1000000
+constexpr int64_t FILES_WATCH_US = 1'000'000;
 
 static enum ls_rc watch_identity(struct ls_engine *e, struct ls_error *err)
 {

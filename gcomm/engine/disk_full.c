@@ -14,16 +14,16 @@
 #include "wsrep/base/logger.h"
 #include "wsrep/os/file.h"
 
-#define MEBIBYTE (UINT64_C(1) << 20)
-#define REJOIN_BYTES (96 * MEBIBYTE)
-#define HUGE_BYTES (16 * MEBIBYTE)    /* other files can take much while it is written */
-#define GROWTH_BYTES (2 * MEBIBYTE)   /* a segment grows in steps */
-#define ENTRY_BYTES 256               /* beside its payload, at most */
-#define AMPLE_BYTES (2048 * MEBIBYTE) /* more than a disk writes */
-#define AMPLE_US 100000               /* in this time */
-#define RECHECK_US 500000
+constexpr uint64_t MEBIBYTE = 1 << 20;
+constexpr uint64_t REJOIN_BYTES = 96 * MEBIBYTE;
+constexpr uint64_t HUGE_BYTES = 16 * MEBIBYTE;  /* other files can take much while it is written */
+constexpr uint64_t GROWTH_BYTES = 2 * MEBIBYTE; /* a segment grows in steps */
+constexpr size_t ENTRY_BYTES = 256;             /* beside its payload, at most */
+constexpr uint64_t AMPLE_BYTES = 2048 * MEBIBYTE; /* more than a disk writes */
+constexpr int64_t AMPLE_US = 100'000;             /* in this time */
+constexpr int64_t RECHECK_US = 500'000;
 /* Delay between two nodes that may share a disk: the second must see that the first has left. */
-#define TURN_US 150000
+constexpr int64_t TURN_US = 150'000;
 
 /* Unknown free space counts as enough. */
 static bool has_space(const char *dir, uint64_t least, uint64_t *free_bytes)

@@ -5,7 +5,7 @@
 #include "gcomm/engine/internal.h"
 
 /* Threshold for the database's disk: what a fast writer uses until every node has had its turn. */
-#define DISK_LEAST_BYTES (UINT64_C(64) << 20)
+constexpr uint64_t DISK_LEAST_BYTES = 64 << 20;
 
 /* Returns what is on the disk for which the node has disconnected: "write-set log" or
  * "database". */

@@ -9,7 +9,7 @@
 
 #include <limits.h>
 
-#define MEASURE_US 1000000
+constexpr int64_t MEASURE_US = 1'000'000;
 
 static bool is_full(const struct ls_engine *e, const struct ls_report_disk *d)
 {

@@ -4,9 +4,9 @@
 
 #include "gcomm/engine/internal.h"
 
-#define FLOW_REPEAT_US 150000 /* a node repeats its request for a pause */
-#define FLOW_LOG_US 500000    /* a pause this long is logged */
-#define FLOW_VALID_US 600000  /* a request that was not repeated expires */
+constexpr int64_t FLOW_REPEAT_US = 150'000; /* a node repeats its request for a pause */
+constexpr int64_t FLOW_LOG_US = 500'000;    /* a pause this long is logged */
+constexpr int64_t FLOW_VALID_US = 600'000;  /* a request that was not repeated expires */
 
 void engine_flow_init(struct ls_engine *e);
 void engine_flow_update(struct ls_engine *e);

@@ -12,9 +12,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define CHECK_US 100000
-#define LOG_AFTER_US 2000000 /* a reason that passes sooner is not logged */
-#define LOG_AGAIN_US 60000000
+constexpr int64_t CHECK_US = 100'000;
+constexpr int64_t LOG_AFTER_US = 2'000'000; /* a reason that passes sooner is not logged */
+constexpr int64_t LOG_AGAIN_US = 60'000'000;
 
 void ls_engine_expect(struct ls_engine *e, uint32_t nodes, enum ls_forming_kind kind,
                       enum ls_rc (*chosen)(void *ctx, struct ls_error *err), void *ctx)

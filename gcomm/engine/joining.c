@@ -16,12 +16,12 @@
 
 #include <string.h>
 
-#define FOREIGN_PATIENCE_US 5000000 /* the listed nodes may answer a moment later */
-#define ANNOUNCE_US 500000          /* a peer announces its epoch as soon as it is connected */
-#define LIST_LIMIT_US 10000000      /* a name server may never answer */
-#define SILENT_US 5000000           /* an idle connection carries a PING every second */
-#define UPDATE_US 200000
-#define TELL_US 1000000
+constexpr int64_t FOREIGN_PATIENCE_US = 5'000'000; /* the listed nodes may answer a moment later */
+constexpr int64_t ANNOUNCE_US = 500'000; /* a peer announces its epoch as soon as it is connected */
+constexpr int64_t LIST_LIMIT_US = 10'000'000; /* a name server may never answer */
+constexpr int64_t SILENT_US = 5'000'000;      /* an idle connection carries a PING every second */
+constexpr int64_t UPDATE_US = 200'000;
+constexpr int64_t TELL_US = 1'000'000;
 
 static const struct ls_config *current_config(const struct ls_engine *e)
 {

@@ -7,7 +7,7 @@
 
 #include "gcomm/engine/internal.h"
 
-#define ASK_US 45000 /* with the tick: every 50 ms */
+constexpr int64_t ASK_US = 45'000; /* with the tick: every 50 ms */
 
 static const struct ls_member *as_replica(const struct ls_engine *e,
                                           const struct ls_core_status *st)

@@ -22,7 +22,7 @@
 #include <stdlib.h>
 
 #define VERSION 1
-#define HASH_SIZE 8
+constexpr size_t HASH_SIZE = 8;
 #define FILE_MAX (128 + 2 * LS_CONFIG_MAX_BYTES)
 
 static const char *path_in(const char *dir, char path[PATH_MAX])

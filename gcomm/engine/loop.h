@@ -5,15 +5,15 @@
 
 #include "gcomm/engine/internal.h"
 
-#define TICK_US 10000
-#define IDLE_TICK_US 20000 /* the longest that the core allows, and the simulator's */
-#define HOUSEKEEPING_US 1000000
-#define DAY_US INT64_C(86400000000)
-#define WATCH_US 200000
-#define ISOLATE_AHEAD_US 30000 /* some ticks: non-primary first, then cut off */
-#define PROGRESS_US 5000000
-#define LEAVE_LIMIT_US 5000000
-#define LINGER_US 100000 /* after LEFT: time for the last messages to get out */
+constexpr int64_t TICK_US = 10'000;
+constexpr int64_t IDLE_TICK_US = 20'000; /* the longest that the core allows, and the simulator's */
+constexpr int64_t HOUSEKEEPING_US = 1'000'000;
+constexpr int64_t DAY_US = 86'400'000'000;
+constexpr int64_t WATCH_US = 200'000;
+constexpr int64_t ISOLATE_AHEAD_US = 30'000; /* some ticks: non-primary first, then cut off */
+constexpr int64_t PROGRESS_US = 5'000'000;
+constexpr int64_t LEAVE_LIMIT_US = 5'000'000;
+constexpr int64_t LINGER_US = 100'000; /* after LEFT: time for the last messages to get out */
 
 void engine_step(struct ls_engine *e, struct ls_event *ev);
 void engine_wake_loop(struct ls_engine *e);

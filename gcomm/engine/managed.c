@@ -4,10 +4,11 @@
 #include "gcomm/engine/batching.h"
 #include "gcomm/engine/peers.h"
 
-#define LONGEST_US 100000 /* a sync that has stalled raises the mean for a while */
+constexpr int64_t LONGEST_US = 100'000; /* a sync that has stalled raises the mean for a while */
 #define PROBES 3
-#define SLACK_US 1000       /* for the acknowledgement's way */
-#define BEATS_SLACK_US 3000 /* more during beats, when that way includes waits for a CPU */
+constexpr int64_t SLACK_US = 1000; /* for the acknowledgement's way */
+constexpr int64_t BEATS_SLACK_US =
+    3000; /* more during beats, when that way includes waits for a CPU */
 
 void engine_managed_init(struct ls_engine *e)
 {

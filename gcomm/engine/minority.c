@@ -10,8 +10,9 @@
 
 #include "gcomm/engine/internal.h"
 
-#define DOUBT_US 200000    /* two heartbeats */
-#define DECISION_US 800000 /* with a heartbeat before and some ticks: within a second */
+constexpr int64_t DOUBT_US = 200'000; /* two heartbeats */
+constexpr int64_t DECISION_US =
+    800'000; /* with a heartbeat before and some ticks: within a second */
 
 struct question {
     struct ls_net *net;

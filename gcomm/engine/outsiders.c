@@ -5,7 +5,8 @@
 
 #include <string.h>
 
-#define PATIENCE_US 15000000 /* a peer that gives its data up has asked to join by then */
+constexpr int64_t PATIENCE_US =
+    15'000'000; /* a peer that gives its data up has asked to join by then */
 
 static bool is_outsider(const struct ls_engine *e, const struct ls_config *config,
                         const struct engine_peer *p)

@@ -14,10 +14,10 @@
 #include "gcomm/engine/loop.h"
 #include "gcomm/engine/peers.h"
 
-#define PATIENCE_US 1500000 /* as with ack.level=all: core's quiet_us */
-#define REPLICA_US 100000   /* between reports to a replica, whose link may be thin */
-#define RECHECK_US 50000    /* a waiter rechecks that the node is still primary */
-#define READERS_US 60000000 /* for how long a read counts */
+constexpr int64_t PATIENCE_US = 1'500'000; /* as with ack.level=all: core's quiet_us */
+constexpr int64_t REPLICA_US = 100'000; /* between reports to a replica, whose link may be thin */
+constexpr int64_t RECHECK_US = 50'000;  /* a waiter rechecks that the node is still primary */
+constexpr int64_t READERS_US = 60'000'000; /* for how long a read counts */
 
 enum { WANT_ALL = 1, WANT_IF_READ = 2 };
 #define HAS_READERS UINT64_MAX

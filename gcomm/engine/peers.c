@@ -21,8 +21,8 @@
 #include <stdio.h>
 #include <string.h>
 
-#define RESENT_CHECK_US 200000
-#define LOG_AGAIN_US 60000000
+constexpr int64_t RESENT_CHECK_US = 200'000;
+constexpr int64_t LOG_AGAIN_US = 60'000'000;
 
 struct engine_peer *engine_peers_find(struct ls_engine *e, const struct ls_uuid *id)
 {

@@ -20,12 +20,12 @@
 
 #include <string.h>
 
-#define DRAIN_US 5000000 /* several flushes of the storage engine */
+constexpr int64_t DRAIN_US = 5'000'000; /* several flushes of the storage engine */
 #define KEEP_SECONDS 60
 #define KEEP_LEAST_SECONDS 10
 #define SPACE_LEAST 2 /* free space, in multiples of what one node may have in flight */
 #define SPACE_RESUME 3
-#define WARN_AGAIN_US 60000000
+constexpr int64_t WARN_AGAIN_US = 60'000'000;
 
 static uint64_t mebibytes(uint64_t bytes)
 {

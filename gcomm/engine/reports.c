@@ -7,8 +7,8 @@
 
 #include <string.h>
 
-#define CHECK_US 200000
-#define SEND_US 1000000
+constexpr int64_t CHECK_US = 200'000;
+constexpr int64_t SEND_US = 1'000'000;
 
 void engine_reports_changed(struct ls_engine *e)
 {

@@ -11,10 +11,10 @@
 
 #include <stdlib.h>
 
-#define CHECK_US 200000
-#define LOG_AFTER_US 2000000 /* a reason that passes sooner is not logged */
-#define LOG_AGAIN_US 60000000
-#define FORCE_AGAIN_US 15000000
+constexpr int64_t CHECK_US = 200'000;
+constexpr int64_t LOG_AFTER_US = 2'000'000; /* a reason that passes sooner is not logged */
+constexpr int64_t LOG_AGAIN_US = 60'000'000;
+constexpr int64_t FORCE_AGAIN_US = 15'000'000;
 #define STORED_NOTHING 1 /* in place of a fingerprint: there is no file */
 
 /* ---- the last members ---- */

@@ -14,15 +14,15 @@
 
 #include <string.h>
 
-#define MEBIBYTE (UINT64_C(1) << 20)
-#define RECENT_BYTES (128 * MEBIBYTE)      /* stay open although they are not needed */
-#define RESERVE_PERCENT 10                 /* of the file system, */
-#define RESERVE_BYTES (1024 * MEBIBYTE)    /* and at least this */
-#define RECENT_LEAST_BYTES (32 * MEBIBYTE) /* on a small disk, */
-#define RECENT_PART 16                     /* where they take this part of it */
-#define HEADROOM_BYTES (192 * MEBIBYTE)    /* above what makes writes wait, see purge.c */
-#define LIMITS_US 100000
-#define REPORT_US 1000000
+constexpr uint64_t MEBIBYTE = 1 << 20;
+constexpr uint64_t RECENT_BYTES = 128 * MEBIBYTE;      /* stay open although they are not needed */
+#define RESERVE_PERCENT 10                             /* of the file system, */
+constexpr uint64_t RESERVE_BYTES = 1024 * MEBIBYTE;    /* and at least this */
+constexpr uint64_t RECENT_LEAST_BYTES = 32 * MEBIBYTE; /* on a small disk, */
+#define RECENT_PART 16                                 /* where they take this part of it */
+constexpr uint64_t HEADROOM_BYTES = 192 * MEBIBYTE; /* above what makes writes wait, see purge.c */
+constexpr int64_t LIMITS_US = 100'000;
+constexpr int64_t REPORT_US = 1'000'000;
 #define ROLLS 8 /* in one log.retention, where that is a strict limit */
 #define ROLL_LEAST_S 10
 

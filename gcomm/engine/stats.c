@@ -9,7 +9,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#define LATENCY_PERIOD_US 60000000
+constexpr int64_t LATENCY_PERIOD_US = 60'000'000;
 
 const double ls_engine_latency_bounds[LS_LATENCY_BUCKETS] = {
     0.0001, 0.00025, 0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025,

@@ -5,9 +5,9 @@
 #include "gcomm/net/plain.h"
 #include "wsrep/base/logger.h"
 
-#define CHECK_US 250000
-#define PAUSE_MIN_US 1000000 /* for the record to reach the peer too */
-#define PAUSE_MAX_US 60000000
+constexpr int64_t CHECK_US = 250'000;
+constexpr int64_t PAUSE_MIN_US = 1'000'000; /* for the record to reach the peer too */
+constexpr int64_t PAUSE_MAX_US = 60'000'000;
 
 static bool has_key(const struct ls_config *c, const struct ls_uuid *id)
 {

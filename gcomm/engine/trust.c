@@ -7,10 +7,11 @@
 
 #include <stdio.h>
 
-#define LOG_AGAIN_US 300000000
-#define RIVAL_US 15000000 /* several attempts to connect */
-#define REVOKE_US 250000
-#define REFUSED_US 5000000 /* a cluster that does want this node has admitted it by then */
+constexpr int64_t LOG_AGAIN_US = 300'000'000;
+constexpr int64_t RIVAL_US = 15'000'000; /* several attempts to connect */
+constexpr int64_t REVOKE_US = 250'000;
+constexpr int64_t REFUSED_US =
+    5'000'000; /* a cluster that does want this node has admitted it by then */
 
 static const struct ls_config *current_config(const struct ls_engine *e)
 {

@@ -9,9 +9,9 @@
 
 #include <stdio.h>
 
-#define CHECK_US 200000
-#define STALL_US 1000000 /* a stall is logged, and the majority counts as unheard */
-#define REPEAT_US 10000000
+constexpr int64_t CHECK_US = 200'000;
+constexpr int64_t STALL_US = 1'000'000; /* a stall is logged, and the majority counts as unheard */
+constexpr int64_t REPEAT_US = 10'000'000;
 
 void engine_watchdog_turn(struct ls_engine *e)
 {

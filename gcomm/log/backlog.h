@@ -9,7 +9,7 @@
 #include "gcomm/log/large.h"
 
 /* Copied bytes, and LS_LOG_LARGE_BYTES for each lent payload. Beyond it the writer waits. */
-#define LS_BACKLOG_MAX_BYTES ((uint64_t)64 << 20)
+constexpr uint64_t LS_BACKLOG_MAX_BYTES = 64 << 20;
 
 struct ls_backlog_item {
     struct ls_entry entry;   /* payload: lent, or a copy that this item owns */

@@ -11,9 +11,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define WINDOW_BYTES ((size_t)LS_LOG_LARGE_BYTES + LS_LOG_PAGE) /* any entry that is not large */
-#define SLICE_BYTES ((size_t)8 << 20)                           /* of one call */
-#define AHEAD_BYTES ((uint64_t)8 << 20)
+constexpr size_t WINDOW_BYTES = LS_LOG_LARGE_BYTES + LS_LOG_PAGE; /* any entry that is not large */
+constexpr size_t SLICE_BYTES = 8 << 20;                           /* of one call */
+constexpr uint64_t AHEAD_BYTES = 8 << 20;
 
 struct walk {
     struct ls_batch_read *read;

@@ -11,7 +11,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define BUFFER_BYTES ((size_t)256 << 10)
+constexpr size_t BUFFER_BYTES = 256 << 10;
 
 struct ls_log_copy {
     struct ls_log_files files;

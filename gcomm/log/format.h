@@ -77,7 +77,7 @@ struct ls_entry_header {
     uint8_t verdict; /* coded, see ls_log_verdict_code() */
 };
 static_assert(sizeof(struct ls_entry_header) == 112, "entry header layout");
-#define LS_ENTRY_HEADER_BYTES sizeof(struct ls_entry_header)
+constexpr size_t LS_ENTRY_HEADER_BYTES = sizeof(struct ls_entry_header);
 #define LS_ENTRY_VERDICT_OFFSET 111
 
 /* What precedes a payload. An entry in clear has only the header. */

@@ -53,9 +53,9 @@
 #define MAGIC "LOCKSTID"
 #define FORMAT_LOWEST 1
 #define FORMAT (LS_RECORD_FORMAT - 1)
-#define SLOT_BYTES 512
+constexpr size_t SLOT_BYTES = 512;
 #define SLOT_DISTANCE 4096
-#define FILE_BYTES (2 * SLOT_DISTANCE)
+constexpr size_t FILE_BYTES = 2 * SLOT_DISTANCE;
 #define CHECKED_AT 16
 #define OPEN_TRIES 100
 

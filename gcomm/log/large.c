@@ -8,12 +8,12 @@
 #include "wsrep/os/file.h"
 
 /* The file's lock is free between two slices, for the certification results of earlier entries. */
-#define SLICE_BYTES LS_LOG_BUFFER_BYTES
+constexpr size_t SLICE_BYTES = LS_LOG_BUFFER_BYTES;
 /* From this size on the disk starts on each slice at once, so the sync has little left to do. */
-#define EARLY_WRITEBACK_BYTES (8 * SLICE_BYTES)
+constexpr size_t EARLY_WRITEBACK_BYTES = 8 * SLICE_BYTES;
 /* The thread stays at most this far ahead of the disk. Every other sync on that disk, of the
  * database or of another node, waits behind what is queued. */
-#define QUEUED_BYTES (8 * SLICE_BYTES)
+constexpr size_t QUEUED_BYTES = 8 * SLICE_BYTES;
 
 static uint64_t stride_of(const struct ls_large_write *w)
 {

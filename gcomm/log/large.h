@@ -11,7 +11,7 @@
 
 /* A write that has not finished a slice for so long is stalled. The writer then waits for it, as
  * for a write of its own, so that the node is reported and a leader is replaced (rule 19). */
-#define LS_LARGE_STALL_US 500000
+constexpr int64_t LS_LARGE_STALL_US = 500'000;
 
 struct ls_large_write {
     struct ls_entry entry;

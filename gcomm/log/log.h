@@ -24,9 +24,9 @@
 #include <stdint.h>
 
 /* A lent payload above this size is written by a thread of the log. */
-#define LS_LOG_LARGE_BYTES ((uint32_t)1 << 20)
+constexpr uint32_t LS_LOG_LARGE_BYTES = 1 << 20;
 /* ls_log_secure() copies a payload up to this size. */
-#define LS_LOG_COPY_BYTES ((uint32_t)64 << 10)
+constexpr uint32_t LS_LOG_COPY_BYTES = 64 << 10;
 
 struct ls_log;
 struct ls_log_pin;

@@ -20,7 +20,7 @@
 #include <stdatomic.h>
 
 #define LS_LOG_PAGE 4096u /* a partial write makes the kernel read this much first */
-#define LS_LOG_BUFFER_BYTES ((size_t)1 << 20) /* written out when this much is buffered */
+constexpr size_t LS_LOG_BUFFER_BYTES = 1 << 20; /* written out when this much is buffered */
 
 struct ls_log_plain;
 

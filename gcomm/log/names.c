@@ -17,7 +17,7 @@
 
 #define STALE_SUFFIX ".stale"
 #define SEGMENT_MAGIC "LOCKSTEP"
-#define NAME_SIZE 64
+constexpr size_t NAME_SIZE = 64;
 #define DIGITS_LEAST 8 /* a host named lockstep-1 has a general log of the name lockstep-1.log */
 #define DIGITS_MOST 18
 
@@ -120,7 +120,7 @@ static enum ls_rc walk(const char *dir, visit_fn visit, struct survey *s, struct
             continue;
         }
         f.dir = dir;
-        if (snprintf(f.path, sizeof(f.path), "%s/%s", dir, f.name) > PATH_MAX - NAME_SIZE) {
+        if (snprintf(f.path, sizeof(f.path), "%s/%s", dir, f.name) > (int)(PATH_MAX - NAME_SIZE)) {
             rc = ls_error_set(err, LS_E_INVAL, "the path is too long: %.100s", dir);
         } else {
             rc = visit(&f, s, err);

@@ -8,9 +8,9 @@
 #include <inttypes.h>
 
 /* Several times what may be in flight to one node, whose acknowledgements need those entries. */
-#define KEPT_BYTES ((size_t)48 << 20)
-#define IDLE_US 5000000
-#define RETRY_US 1000000
+constexpr size_t KEPT_BYTES = 48 << 20;
+constexpr int64_t IDLE_US = 5'000'000;
+constexpr int64_t RETRY_US = 1'000'000;
 
 void ls_prefetch_init(struct ls_log *log, const struct ls_log_options *opt)
 {

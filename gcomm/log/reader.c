@@ -12,7 +12,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define BUFFER_BYTES ((size_t)64 << 10)
+constexpr size_t BUFFER_BYTES = 64 << 10;
 
 struct segment {
     int fd; /* -1: none */

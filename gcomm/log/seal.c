@@ -27,7 +27,7 @@
 #include <string.h>
 
 #define HASHES_AT offsetof(struct ls_entry_header, payload_hash)
-#define HASHES_BYTES (sizeof(uint64_t) + sizeof(struct ls_hash128))
+constexpr size_t HASHES_BYTES = sizeof(uint64_t) + sizeof(struct ls_hash128);
 #define CHAIN_AT LS_CIPHER_KEY_BYTES /* in what is wrapped */
 
 static_assert(offsetof(struct ls_entry_header, chain) == HASHES_AT + 8, "the hashes are adjacent");

@@ -9,7 +9,7 @@
 #include <string.h>
 
 /* Address space is cheap and a further mapping is not: leave slack for segments that grow. */
-#define MAP_SLACK_BYTES (32u * 1024 * 1024)
+constexpr uint32_t MAP_SLACK_BYTES = 32 * 1024 * 1024;
 
 enum ls_rc ls_segment_map(struct ls_segment *s, uint64_t allocated, struct ls_error *err)
 {

@@ -19,9 +19,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define SEGMENT_MIN_BYTES (1024u * 1024)
-#define SEGMENT_MAX_BYTES (32u * 1024 * 1024)
-#define COPY_CHUNK_BYTES (1024u * 1024)
+constexpr uint32_t SEGMENT_MIN_BYTES = 1024 * 1024;
+constexpr uint32_t SEGMENT_MAX_BYTES = 32 * 1024 * 1024;
+constexpr uint32_t COPY_CHUNK_BYTES = 1024 * 1024;
 #define SEGMENTS_MANY 1024
 #define ARCHIVED_MANY 256
 

@@ -7,7 +7,7 @@
 #include <inttypes.h>
 #include <stdio.h>
 
-#define REPORT_AGAIN_US 5000000
+constexpr int64_t REPORT_AGAIN_US = 5'000'000;
 
 enum ls_rc ls_log_check_failed(struct ls_log *log, struct ls_error *err)
 {

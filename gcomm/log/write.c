@@ -8,8 +8,8 @@
 #include <inttypes.h>
 #include <string.h>
 
-#define GROW_BYTES ((uint64_t)1024 * 1024) /* a segment grows in steps of at most this */
-#define AHEAD_BYTES ((uint64_t)128 * 1024) /* see ls_log_zeros_behind() */
+constexpr uint64_t GROW_BYTES = 1024 * 1024; /* a segment grows in steps of at most this */
+constexpr uint64_t AHEAD_BYTES = 128 * 1024; /* see ls_log_zeros_behind() */
 
 enum ls_rc ls_log_allocate(struct ls_log *log, uint64_t bytes, struct ls_error *err)
 {

@@ -5,7 +5,8 @@
 
 #include "gcomm/log/log_internal.h"
 
-#define LS_LOG_DIRECT_BYTES (128u * 1024) /* larger payloads are not copied to the buffer */
+constexpr uint32_t LS_LOG_DIRECT_BYTES =
+    128 * 1024; /* larger payloads are not copied to the buffer */
 #define LS_LOG_PIECES_MAX 16
 
 /* Writes what is buffered, and publishes it. */

@@ -22,8 +22,9 @@
 #define UNKNOWN_HOSTS_MAX 64 /* of all unknown hosts together */
 #define PAUSE_MS 2           /* without accepting, after one was closed over a limit */
 
-#define TLS_INTERVAL_US 100000 /* between TLS handshakes, in each of the two classes */
-#define TLS_BURST_UNKNOWN 5    /* handshakes at once after an idle time */
+constexpr int64_t TLS_INTERVAL_US =
+    100'000;                /* between TLS handshakes, in each of the two classes */
+#define TLS_BURST_UNKNOWN 5 /* handshakes at once after an idle time */
 #define TLS_BURST_NODES 20
 
 static bool is_unidentified(const struct conn *c)
@@ -189,7 +190,7 @@ bool ls_admit_first_bytes(struct conn *c)
                 "the TLS handshake of %s is delayed: more than %d a second come from %s. "
                 "Established connections are not affected. If this lasts, restrict the port to the "
                 "nodes with a firewall",
-                c->addr, 1000000 / TLS_INTERVAL_US,
+                c->addr, (int)(1'000'000 / TLS_INTERVAL_US),
                 c->known ? "the hosts of nodes" : "unknown hosts");
     return false;
 }

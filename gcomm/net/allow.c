@@ -14,7 +14,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define REFUSED_PAUSE_US 10000000 /* until an address that is not in the list is dialled again */
+constexpr int64_t REFUSED_PAUSE_US =
+    10'000'000; /* until an address that is not in the list is dialled again */
 
 /* One check in flight. It is allocated apart from the net and its connections, which may be freed
  * meanwhile. The connections of one host share it, so that a locked table blocks at most one thread

@@ -13,14 +13,16 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define CHUNK_BYTES ((size_t)256 << 10)
-#define TURN_BYTES ((size_t)1 << 20) /* written to one peer per turn of the loop */
+constexpr size_t CHUNK_BYTES = 256 << 10;
+constexpr size_t TURN_BYTES = 1 << 20; /* written to one peer per turn of the loop */
 #define JOB_PIECES 8
 #define TRIES 4
-#define RETRY_US 50000
-#define IDLE_US 60000000
-#define CONNECT_WAIT_US 2000000 /* for a connection that neither comes up nor fails */
-#define BY_MAIN_US 60000000     /* after falling back to the main connection, until the next dial */
+constexpr int64_t RETRY_US = 50'000;
+constexpr int64_t IDLE_US = 60'000'000;
+constexpr int64_t CONNECT_WAIT_US =
+    2'000'000; /* for a connection that neither comes up nor fails */
+constexpr int64_t BY_MAIN_US =
+    60'000'000; /* after falling back to the main connection, until the next dial */
 
 struct bulk_job {
     struct bulk_job *next;

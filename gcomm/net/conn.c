@@ -11,15 +11,15 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define TURN_BYTES ((size_t)256 << 10)   /* read from one peer per turn of the loop */
-#define IN_HELLO_BYTES ((size_t)4 << 10) /* first buffer of a connection, until it is up */
-#define IN_FIRST_BYTES ((size_t)64 << 10)
-#define IN_KEEP_BYTES ((size_t)1 << 20) /* a larger buffer is freed once it is empty */
-#define BATCH_BYTES ((size_t)64 << 10)  /* a batch of this size is written before ls_net_flush() */
+constexpr size_t TURN_BYTES = 256 << 10;   /* read from one peer per turn of the loop */
+constexpr size_t IN_HELLO_BYTES = 4 << 10; /* first buffer of a connection, until it is up */
+constexpr size_t IN_FIRST_BYTES = 64 << 10;
+constexpr size_t IN_KEEP_BYTES = 1 << 20; /* a larger buffer is freed once it is empty */
+constexpr size_t BATCH_BYTES = 64 << 10; /* a batch of this size is written before ls_net_flush() */
 /* A payload of this size is offered to the socket in place. */
-#define DIRECT_BYTES ((size_t)32 << 10)
+constexpr size_t DIRECT_BYTES = 32 << 10;
 #define WRITE_PIECES 64
-#define ARRIVING_US 50000 /* between two `arriving` callbacks */
+constexpr int64_t ARRIVING_US = 50'000; /* between two `arriving` callbacks */
 
 struct conn *ls_conn_create(struct ls_net *net, struct ls_tcp *tcp)
 {

@@ -16,20 +16,23 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define PAUSE_MIN_US 100000
-#define MEMBER_PAUSE_US 200000
+constexpr int64_t PAUSE_MIN_US = 100'000;
+constexpr int64_t MEMBER_PAUSE_US = 200'000;
 #define ENDPOINTS_MAX 256
 #define NAMES_MAX 64
-#define DIALS_MAX 32               /* in flight at once */
-#define GOSSIP_TRIES 50            /* consecutive failures before gossip is dropped */
-#define NAME_TRIES 20              /* the same for a name: lookups that led to no node */
-#define REFUSALS_MIN 3             /* one refusal may come from a process that is exiting */
-#define LOOKUPS_MAX 2              /* in flight at once */
-#define LOOKUP_FAILED_US 3000000   /* between lookups of a name that gives no address */
-#define LOOKUP_NO_NODE_US 10000000 /* of one that leads to no node: its address may be old */
-#define LOOKUP_US 60000000         /* of any other name */
-#define NAMED_US 130000000         /* an endpoint's lifetime after its name gave it */
-#define OUTDATED_US 130000000      /* and after gossip, if its node is connected elsewhere */
+#define DIALS_MAX 32    /* in flight at once */
+#define GOSSIP_TRIES 50 /* consecutive failures before gossip is dropped */
+#define NAME_TRIES 20   /* the same for a name: lookups that led to no node */
+#define REFUSALS_MIN 3  /* one refusal may come from a process that is exiting */
+#define LOOKUPS_MAX 2   /* in flight at once */
+constexpr int64_t LOOKUP_FAILED_US =
+    3'000'000; /* between lookups of a name that gives no address */
+constexpr int64_t LOOKUP_NO_NODE_US =
+    10'000'000;                           /* of one that leads to no node: its address may be old */
+constexpr int64_t LOOKUP_US = 60'000'000; /* of any other name */
+constexpr int64_t NAMED_US = 130'000'000; /* an endpoint's lifetime after its name gave it */
+constexpr int64_t OUTDATED_US =
+    130'000'000; /* and after gossip, if its node is connected elsewhere */
 
 /* ---- endpoints ---- */
 

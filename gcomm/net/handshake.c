@@ -20,8 +20,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define PROBE_US 2000000
-#define OLD_RELEASE_US (LS_NET_PAUSE_REFUSED_US + 2000000) /* it is dialled again before that */
+constexpr int64_t PROBE_US = 2'000'000;
+constexpr int64_t OLD_RELEASE_US =
+    LS_NET_PAUSE_REFUSED_US + 2'000'000; /* it is dialled again before that */
 /* A node sends no HELLO to one with which it has no version in common, so only its refusal says
  * which of them is older. Releases up to 0.7.0 begin it with the first text. The second goes on
  * with the refused node's versions. */

@@ -28,8 +28,8 @@
 #define LS_NET_DEFAULT_PORT 4567
 /* The longest backoff between two attempts at one address. gcomm/engine/bootstrap.c relies on
  * it. */
-#define LS_NET_PAUSE_MAX_US 1000000
-#define LS_NET_PAUSE_REFUSED_US 3000000 /* after a refusal that is likely to last */
+constexpr int64_t LS_NET_PAUSE_MAX_US = 1'000'000;
+constexpr int64_t LS_NET_PAUSE_REFUSED_US = 3'000'000; /* after a refusal that is likely to last */
 #define LS_NET_SHORT_ID_SIZE 14
 #define ROUND_TRIPS 5
 

@@ -11,7 +11,8 @@
 #include <stdio.h>
 #include <string.h>
 
-#define LOOKUP_AGAIN_US 3000000 /* a container's name may appear only after its start */
+constexpr int64_t LOOKUP_AGAIN_US =
+    3'000'000; /* a container's name may appear only after its start */
 
 static bool listens_on_ipv4_only(const struct ls_net *net)
 {

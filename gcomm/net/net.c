@@ -11,13 +11,14 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define TICK_US 50000
-#define WARN_US 60000000
+constexpr int64_t TICK_US = 50'000;
+constexpr int64_t WARN_US = 60'000'000;
 #define PEERS_MAX 256
-#define QUEUE_LIMIT_BYTES ((size_t)64 << 20)
-#define TIMEOUT_US 3000000
-#define PING_US 100000
-#define DROP_PAUSE_US 1000000 /* the cause of a drop may return with the next connection */
+constexpr size_t QUEUE_LIMIT_BYTES = 64 << 20;
+constexpr int64_t TIMEOUT_US = 3'000'000;
+constexpr int64_t PING_US = 100'000;
+constexpr int64_t DROP_PAUSE_US =
+    1'000'000; /* the cause of a drop may return with the next connection */
 
 /* ---- peers ---- */
 

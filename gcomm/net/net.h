@@ -184,7 +184,7 @@ struct ls_net_payload {
 };
 enum ls_rc ls_net_send(struct ls_net *net, const struct ls_uuid *to, const struct ls_msg *msg,
                        const struct ls_net_payload *payload);
-#define LS_NET_LONG_BYTES ((uint32_t)1 << 20)
+constexpr uint32_t LS_NET_LONG_BYTES = 1 << 20;
 /* Takes over the memory in which a payload lies, for ls_loop_free(). Returns NULL if it stays the
  * connection's. Call it within `message`, for one entry above LS_NET_LONG_BYTES. */
 void *ls_net_take_buffer(struct ls_net *net, const void *payload);

@@ -6,8 +6,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define BLOCK_BYTES ((size_t)64 << 10)
-#define LOAN_SLICE_BYTES ((size_t)1 << 20)
+constexpr size_t BLOCK_BYTES = 64 << 10;
+constexpr size_t LOAN_SLICE_BYTES = 1 << 20;
 
 struct ls_outq_block {
     struct ls_outq_block *next;

@@ -11,10 +11,11 @@
 #include "wsrep/base/logger.h"
 #include "wsrep/os/clock.h"
 
-#define STALL_US 2000000 /* after a shorter partition TCP retransmits within about a second */
+constexpr int64_t STALL_US =
+    2'000'000; /* after a shorter partition TCP retransmits within about a second */
 #define STALL_ROUND_TRIPS 4
-#define IDLE_US                                                                                    \
-    1000000 /* then a PING: both sides must notice, since only one may be able to dial */
+constexpr int64_t IDLE_US =
+    1'000'000; /* then a PING: both sides must notice, since only one may be able to dial */
 
 /* A message or a bulk payload is partly transferred, in either direction. */
 static bool is_transferring(const struct ls_net *net, const struct peer *p)

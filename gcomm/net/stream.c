@@ -11,7 +11,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define INPUT_BYTES ((size_t)64 << 10)
+constexpr size_t INPUT_BYTES = 64 << 10;
 #define TURN_BYTES_MIN (2 * LS_COMPRESS_BLOCK)
 #define TURN_BYTES_MAX ((size_t)1 << 20)
 #define BYTES_PER_US 64 /* a fraction of what zstd does in that time */

@@ -7,14 +7,15 @@
 
 #include <string.h>
 
-#define POLL_US 200000
+constexpr int64_t POLL_US = 200'000;
 /* Galera bootstraps or joins even with pc.wait_prim_timeout=PT0S: it first announces itself for up
  * to 3 s, and checks the limit only every 0.5 s. */
-#define WAIT_PRIM_MIN_US 3500000
-#define SUSPECT_MIN_US 300000 /* three heartbeats of the leader, whose options may differ */
-#define READER_IDLE_US 60000000
+constexpr int64_t WAIT_PRIM_MIN_US = 3'500'000;
+constexpr int64_t SUSPECT_MIN_US =
+    300'000; /* three heartbeats of the leader, whose options may differ */
+constexpr int64_t READER_IDLE_US = 60'000'000;
 #define MAX_PENDING 1024
-#define MAX_PENDING_BYTES (64u << 20)
+constexpr uint32_t MAX_PENDING_BYTES = 64 << 20;
 
 static void bound_us(int64_t *value, int64_t limit)
 {

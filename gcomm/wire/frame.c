@@ -6,7 +6,7 @@
 #include "wsrep/base/hash.h"
 
 #define FRAME_MAGIC 0x4c57u
-#define CHECKED_BYTES 12
+constexpr size_t CHECKED_BYTES = 12;
 
 void ls_frame_seal(uint8_t *header, uint8_t version, uint8_t type, uint32_t body_size,
                    uint32_t payload_size)

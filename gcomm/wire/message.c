@@ -9,7 +9,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define APPEND_FIXED_SIZE (1 + 8 + 40 + 8 + 8 + 4) /* the body before the first entry */
+constexpr size_t APPEND_FIXED_SIZE = 1 + 8 + 40 + 8 + 8 + 4; /* the body before the first entry */
 
 /* ---- parts ---- */
 

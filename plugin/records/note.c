@@ -9,8 +9,8 @@
 #include <string.h>
 
 #define VERSION 1
-#define HEAD_SIZE 2
-#define NAME_MAX_BYTES 192 /* 64 characters of three bytes */
+constexpr size_t HEAD_SIZE = 2;
+constexpr size_t NAME_MAX_BYTES = 192; /* 64 characters of three bytes */
 #define ASCII_NAME_MAX 64
 
 struct name {

@@ -6,8 +6,8 @@
 
 #include "plugin/records/clearances.h"
 
-#define LS_DDL_FORMAT3_US 5000000 /* from this node's turn */
-#define LS_DDL_FORMAT4_US 1000000 /* from the delivery of the statement */
+constexpr int64_t LS_DDL_FORMAT3_US = 5'000'000; /* from this node's turn */
+constexpr int64_t LS_DDL_FORMAT4_US = 1'000'000; /* from the delivery of the statement */
 
 /* flags: of a held statement. Whether it can be executed, on any node, without a confirmation. */
 bool ls_ddl_old_begins_unconfirmed(uint32_t flags);

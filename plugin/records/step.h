@@ -9,14 +9,16 @@
 #include "plugin/records/clearances.h"
 #include "plugin/records/facts.h"
 
-#define LS_DDL_REPEAT_US 200000     /* a word can be lost with its leader */
-#define LS_DDL_STALL_US 500000      /* between two ticks: this node was stalled itself */
-#define LS_DDL_RUNNING_US 800000    /* then the origin says "execute", and goes on */
-#define LS_DDL_LATE_US 1000000      /* a held statement that has not begun is withdrawn */
-#define LS_DDL_LONG_US 2000000      /* then the origin says "long" */
-#define LS_DDL_PREPARING_US 5000000 /* in place of RUNNING_US, for one that may be built ahead */
-#define LS_DDL_PATIENCE_US 10000000 /* with an origin that is a member, and says nothing */
-#define LS_DDL_KEPT 1024            /* seqnos; a word may come after the statement's end */
+constexpr int64_t LS_DDL_REPEAT_US = 200'000;  /* a word can be lost with its leader */
+constexpr int64_t LS_DDL_STALL_US = 500'000;   /* between two ticks: this node was stalled itself */
+constexpr int64_t LS_DDL_RUNNING_US = 800'000; /* then the origin says "execute", and goes on */
+constexpr int64_t LS_DDL_LATE_US = 1'000'000; /* a held statement that has not begun is withdrawn */
+constexpr int64_t LS_DDL_LONG_US = 2'000'000; /* then the origin says "long" */
+constexpr int64_t LS_DDL_PREPARING_US =
+    5'000'000; /* in place of RUNNING_US, for one that may be built ahead */
+constexpr int64_t LS_DDL_PATIENCE_US =
+    10'000'000;          /* with an origin that is a member, and says nothing */
+#define LS_DDL_KEPT 1024 /* seqnos; a word may come after the statement's end */
 /* An origin that lags steadily would be late each time. So it waits twice as long at each of this
  * many attempts, and then begins again: it must speak before the others lose their patience. */
 #define LS_DDL_ATTEMPTS 4
