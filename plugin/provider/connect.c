@@ -45,6 +45,7 @@
 #include "sst/state/recovery_marks.h"
 #include "wsrep/base/alloc.h"
 #include "wsrep/base/logger.h"
+#include "wsrep/base/scope.h"
 #include "wsrep/base/text.h"
 #include "wsrep/os/clock.h"
 #include "wsrep/os/file.h"
@@ -81,10 +82,7 @@ static enum ls_rc prepare_expect(struct ls_provider *p, const struct ls_provider
     if (s->bootstrap_expect == 0 || ev->bootstrap || !plan->fresh) {
         return LS_OK;
     }
-    enum ls_rc rc = ls_first_start_inspect(s->base_dir, p->server.data_dir, &disk, database, err);
-    if (rc != LS_OK) {
-        return rc;
-    }
+    LS_TRY(ls_first_start_inspect(s->base_dir, p->server.data_dir, &disk, database, err));
     disk.used = disk.used || p->server.start_position.seqno >= 0;
     enum ls_forming_kind kind = ls_forming_classify(ev, plan, &disk);
     if (kind == LS_FORMING_STANDALONE) {
@@ -470,10 +468,7 @@ static enum ls_rc start_stream(struct ls_provider *p, const struct ls_cluster_ur
     ls_mutex_lock(&p->lock);
     ls_state_shift(p, LS_PHASE_ON_CONNECT);
     ls_mutex_unlock(&p->lock);
-    enum ls_rc rc = ls_engine_connect(e, peers, url->count, bootstrap, false, err);
-    if (rc != LS_OK) {
-        return rc;
-    }
+    LS_TRY(ls_engine_connect(e, peers, url->count, bootstrap, false, err));
     ls_mutex_lock(&p->lock);
     p->delivery->running = p->delivery->started =
         ls_thread_start(&p->delivery->thread, "ls-deliver", ls_delivery_main, p);
@@ -535,34 +530,25 @@ static enum ls_rc wait_admitted(struct ls_provider *p, struct ls_provider_settin
 static enum ls_rc connect_to(struct ls_provider *p, const char *cluster_name, const char *address,
                              bool bootstrap, bool *lists_none, struct ls_error *err)
 {
-    struct ls_cluster_url *url = ls_alloc_raw(sizeof(*url));
+    LS_AUTO struct ls_cluster_url *url = ls_alloc_raw(sizeof(*url));
     struct ls_provider_settings s;
 
-    enum ls_rc rc = ls_cluster_url_load(address, p->options, url, err);
-    if (rc == LS_OK) {
-        ls_provider_options_get(p->options, &s);
-        rc = ls_migration_fence_check_connect(s.base_dir, err);
-    }
-    if (rc == LS_OK) {
-        *lists_none = url->count == 0;
-        bootstrap = bootstrap || *lists_none;
-        ls_mutex_lock(&p->lock);
-        ls_text_copy(p->cluster.address, sizeof(p->cluster.address),
-                     strlen(address) < sizeof(p->cluster.address) ? address : "");
-        ls_mutex_unlock(&p->lock);
-        ls_set_option_take_settings(p);
-        ls_provider_options_get(p->options, &s);
-        const struct ls_engine_state state = engine_state(p, &s, address, bootstrap);
-        rc = create_engine(p, &s, cluster_name, &state, err);
-    }
-    if (rc == LS_OK) {
-        rc = prepare_expect(p, &s, atomic_load(&p->link.engine), err);
-    }
-    if (rc == LS_OK) {
-        rc = start_stream(p, url, bootstrap, err);
-    }
-    free(url);
-    return rc == LS_OK ? wait_admitted(p, &s, err) : rc;
+    LS_TRY(ls_cluster_url_load(address, p->options, url, err));
+    ls_provider_options_get(p->options, &s);
+    LS_TRY(ls_migration_fence_check_connect(s.base_dir, err));
+    *lists_none = url->count == 0;
+    bootstrap = bootstrap || *lists_none;
+    ls_mutex_lock(&p->lock);
+    ls_text_copy(p->cluster.address, sizeof(p->cluster.address),
+                 strlen(address) < sizeof(p->cluster.address) ? address : "");
+    ls_mutex_unlock(&p->lock);
+    ls_set_option_take_settings(p);
+    ls_provider_options_get(p->options, &s);
+    const struct ls_engine_state state = engine_state(p, &s, address, bootstrap);
+    LS_TRY(create_engine(p, &s, cluster_name, &state, err));
+    LS_TRY(prepare_expect(p, &s, atomic_load(&p->link.engine), err));
+    LS_TRY(start_stream(p, url, bootstrap, err));
+    return wait_admitted(p, &s, err);
 }
 
 static void abandon(struct ls_provider *p)

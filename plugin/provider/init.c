@@ -65,6 +65,7 @@
 
 #include "wsrep/base/alloc.h"
 #include "wsrep/base/logger.h"
+#include "wsrep/base/scope.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -209,32 +210,23 @@ static enum ls_rc load_given(struct ls_provider *p, const char *options, struct 
         return ls_provider_options_load(p->options, options, err);
     }
     const size_t size = strlen(defaults) + strlen(options) + 2;
-    char *both = ls_alloc_raw(size);
+    LS_AUTO char *both = ls_alloc_raw(size);
 
     snprintf(both, size, "%s;%s", defaults, options);
-    const enum ls_rc rc = ls_provider_options_load(p->options, both, err);
-    free(both);
-    return rc;
+    return ls_provider_options_load(p->options, both, err);
 }
 
 /* A restore takes no options, but the server reads them back, so they exist with their defaults. */
 static enum ls_rc load_options(struct ls_provider *p, const struct wsrep_init_args *args,
                                struct ls_provider_settings *out, struct ls_error *err)
 {
-    enum ls_rc rc =
-        ls_provider_options_create(p->server.data_dir, args->node_address, &p->options, err);
-
-    if (rc == LS_OK && !ls_restore_is_asked(args->options)) {
-        rc = load_given(p, args->options != NULL ? args->options : "", err);
-        if (rc == LS_OK) {
-            ls_shared_settings_load(p);
-        }
+    LS_TRY(ls_provider_options_create(p->server.data_dir, args->node_address, &p->options, err));
+    if (!ls_restore_is_asked(args->options)) {
+        LS_TRY(load_given(p, args->options != NULL ? args->options : "", err));
+        ls_shared_settings_load(p);
     }
-    if (rc == LS_OK) {
-        ls_provider_options_get(p->options, out);
-        rc = read_patches_variable(out, err);
-    }
-    return rc;
+    ls_provider_options_get(p->options, out);
+    return read_patches_variable(out, err);
 }
 
 /* Looks up what the node's patches permit, and installs the first hooks. */
@@ -267,6 +259,16 @@ static wsrep_status_t init_restore(wsrep_t *self)
         return WSREP_NODE_FAIL;
     }
     return WSREP_OK;
+}
+
+/* Checks that this server may run on its data, and finds their position. */
+static enum ls_rc open_data(struct ls_provider *p, const struct ls_provider_settings *s,
+                            struct ls_gtid *position, struct ls_error *err)
+{
+    LS_TRY(ls_local_settings_check(err));
+    LS_TRY(check_discard(p, s, err));
+    LS_TRY(ls_rejoin_settle(p, s->base_dir, err));
+    return ls_start_position_open(p, s, position, err);
 }
 
 wsrep_status_t ls_init_provider(wsrep_t *self, const struct wsrep_init_args *args)
@@ -302,18 +304,7 @@ wsrep_status_t ls_init_provider(wsrep_t *self, const struct wsrep_init_args *arg
     ls_compat_check(&p->compat);
     ls_compat_warn(&p->compat);
     ls_compat_choose_redo_hook(&p->compat, settings.redo_hook);
-    if (rc == LS_OK) {
-        rc = ls_local_settings_check(&err);
-    }
-    if (rc == LS_OK) {
-        rc = check_discard(p, &settings, &err);
-    }
-    if (rc == LS_OK) {
-        rc = ls_rejoin_settle(p, settings.base_dir, &err);
-    }
-    if (rc == LS_OK) {
-        rc = ls_start_position_open(p, &settings, &position, &err);
-    }
+    rc = rc != LS_OK ? rc : open_data(p, &settings, &position, &err);
     if (rc != LS_OK) {
         ls_error_log("The provider cannot start: %s", err.text);
         return WSREP_NODE_FAIL;

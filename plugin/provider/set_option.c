@@ -86,16 +86,13 @@ static enum ls_rc bootstrap(struct ls_engine *e, const char *value, struct ls_er
 static enum ls_rc reload_tls(struct ls_engine *e, const char *value, struct ls_error *err)
 {
     bool on = false;
-    enum ls_rc rc = LS_OK;
 
     if (ls_option_parse_bool(value, &on) && on) {
-        rc = ls_engine_reload_tls(e, err);
-        if (rc == LS_OK) {
-            ls_info("Reloaded the TLS certificates and key. New connections use them; open ones "
-                    "are unchanged");
-        }
+        LS_TRY(ls_engine_reload_tls(e, err));
+        ls_info("Reloaded the TLS certificates and key. New connections use them; open ones "
+                "are unchanged");
     }
-    return rc;
+    return LS_OK;
 }
 
 static enum ls_rc check_foreign_keys(const char *value)

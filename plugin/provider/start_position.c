@@ -105,9 +105,9 @@ static enum ls_rc find_view(struct ls_provider *p, struct ls_lineage *out, struc
                 "wsrep_sst_method=mysqldump or skip, so the last view stored there cannot be read");
         return LS_OK;
     }
-    enum ls_rc rc = ask_storage(p, err);
-    if (rc != LS_OK || stored->seqno < 0) {
-        return rc;
+    LS_TRY(ask_storage(p, err));
+    if (stored->seqno < 0) {
+        return LS_OK;
     }
     if (!ls_uuid_equal(&stored->uuid, &saved.position.uuid)) {
         ls_warn("grastate.dat has the cluster state UUID %s, but the database has %s: one of them "
@@ -176,14 +176,11 @@ enum ls_rc ls_start_position_open(struct ls_provider *p, const struct ls_provide
                                   struct ls_gtid *position, struct ls_error *err)
 {
     struct ls_saved_state_found found;
-    enum ls_rc rc = ls_saved_state_open(s->base_dir, &p->data.saved, &found, err);
     bool sst_interrupted;
 
-    if (rc == LS_OK && !found.missing && found.state.position.seqno < 0) {
-        rc = ls_disk_space_await(p->server.data_dir, err);
-    }
-    if (rc != LS_OK) {
-        return rc;
+    LS_TRY(ls_saved_state_open(s->base_dir, &p->data.saved, &found, err));
+    if (!found.missing && found.state.position.seqno < 0) {
+        LS_TRY(ls_disk_space_await(p->server.data_dir, err));
     }
     ignore_reported(p, s->base_dir);
     sst_interrupted = ls_grastate_sst_interrupted(p->server.data_dir);
@@ -200,7 +197,7 @@ enum ls_rc ls_start_position_open(struct ls_provider *p, const struct ls_provide
     }
     if (!ls_fatal_check_unlogged(p, &p->server.start_position)) {
         ls_saved_state_close(p->data.saved);
-        rc = ls_saved_state_open(s->base_dir, &p->data.saved, &found, err);
+        const enum ls_rc rc = ls_saved_state_open(s->base_dir, &p->data.saved, &found, err);
         if (rc != LS_OK) {
             p->data.saved = NULL;
             return rc;

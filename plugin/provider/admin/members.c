@@ -53,11 +53,7 @@ enum ls_rc ls_forget_node(struct ls_provider *p, struct ls_engine *e, const char
     }
     enum membership membership = MISSING;
     while (membership == MISSING && ls_clock_us() < deadline_us) {
-        enum ls_rc rc = ls_engine_forget(e, &id, err);
-
-        if (rc != LS_OK) {
-            return rc;
-        }
+        LS_TRY(ls_engine_forget(e, &id, err));
         membership = await_change(p, &id, ls_clock_us() + REPEAT_US);
     }
     if (membership == MEMBER) {
@@ -110,9 +106,9 @@ enum ls_rc ls_remove_node(struct ls_provider *p, struct ls_engine *e, const char
 {
     int64_t deadline_us = ls_clock_us() + PATIENCE_US;
     struct ls_node_key node;
-    enum ls_rc rc = parse_removal(value, &node, err);
 
-    rc = rc != LS_OK ? rc : await_removal(p, &node, 0, err);
+    LS_TRY(parse_removal(value, &node, err));
+    enum ls_rc rc = await_removal(p, &node, 0, err);
     while (rc == LS_E_TIMEOUT && ls_clock_us() < deadline_us) {
         rc = ls_engine_remove(e, &node, err);
         rc = rc != LS_OK ? rc : await_removal(p, &node, ls_clock_us() + REPEAT_US, err);
@@ -312,10 +308,7 @@ enum ls_rc ls_site_switch(struct ls_provider *p, struct ls_engine *e, const char
         if (ls_clock_us() > deadline_us) {
             return withdraw_switch(p, e, site, err);
         }
-        enum ls_rc rc = request_switch(e, site, &member, err);
-        if (rc != LS_OK) {
-            return rc;
-        }
+        LS_TRY(request_switch(e, site, &member, err));
         until_us = ls_clock_us() + REPEAT_US;
     }
     return LS_OK;

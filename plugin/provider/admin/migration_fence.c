@@ -18,13 +18,13 @@ static enum ls_rc put_up(const char *dir, const char *value, struct ls_error *er
     if (ls_fence_read(dir, &old, NULL) != LS_E_NOTFOUND) {
         next = ls_fence_renew(&old, &next);
     }
-    enum ls_rc rc = ls_fence_write(dir, &next, err);
-    if (rc == LS_OK && next.position.seqno < 0) {
+    LS_TRY(ls_fence_write(dir, &next, err));
+    if (next.position.seqno < 0) {
         ls_info("%s fences this node for a migration to Galera. It will not start with Lockstep "
                 "until the fence is lifted",
                 next.owner);
     }
-    return rc;
+    return LS_OK;
 }
 
 /* Calling off one fence says nothing about the nodes that only an earlier one covered. */
@@ -36,11 +36,9 @@ static enum ls_rc call_off(const char *dir, struct ls_error *err)
         return LS_OK;
     }
     f.lifted = true;
-    enum ls_rc rc = f.passed ? ls_fence_write(dir, &f, err) : ls_fence_remove(dir, err);
-    if (rc == LS_OK) {
-        ls_info("The migration to Galera is called off, and its fence is lifted");
-    }
-    return rc;
+    LS_TRY(f.passed ? ls_fence_write(dir, &f, err) : ls_fence_remove(dir, err));
+    ls_info("The migration to Galera is called off, and its fence is lifted");
+    return LS_OK;
 }
 
 /* An isolated node gets no further seqno unless an option reconnects it or makes it primary. */

@@ -118,7 +118,7 @@ static enum ls_rc read_part(struct scan *s, const struct ls_discarded_commit *c,
         (e->seqno < c->seqno && !c->streamed)) {
         return LS_OK;
     }
-    enum ls_rc rc = ls_log_reader_read(s->reader, s->bytes, LS_WS_HEADER_SIZE, err);
+    LS_TRY(ls_log_reader_read(s->reader, s->bytes, LS_WS_HEADER_SIZE, err));
     struct ls_reader in = ls_reader_init(s->bytes, LS_WS_HEADER_SIZE);
 
     (void)ls_get_u32(&in); /* version and pa_range */
@@ -128,10 +128,10 @@ static enum ls_rc read_part(struct scan *s, const struct ls_discarded_commit *c,
     (void)ls_get_u64(&in); /* connection */
     uint64_t keys = ls_get_u32(&in);
     bool earlier = (flags & (LS_WS_TRX_END | LS_WS_ROLLBACK)) == 0 && trx_id == c->trx_id;
-    if (rc == LS_OK && (earlier || e->seqno == c->seqno)) {
+    if (earlier || e->seqno == c->seqno) {
         *out = (struct part){flags, true, keys * LS_WS_KEY_SIZE, ls_get_u32(&in)};
     }
-    return rc;
+    return LS_OK;
 }
 
 /* Whether the transaction begins in this segment. */
@@ -139,17 +139,16 @@ static enum ls_rc begins_in(struct scan *s, size_t segment, const struct ls_disc
                             bool *begins, struct ls_error *err)
 {
     uint64_t end = segment + 1 < s->files.count ? s->files.parts[segment + 1].index : UINT64_MAX;
-    enum ls_rc rc = ls_log_reader_seek(s->reader, segment, err);
     struct part part = {};
 
-    while (rc == LS_OK && (part.flags & LS_WS_TRX_START) == 0 &&
-           ls_log_reader_pos(s->reader).index < end &&
+    LS_TRY(ls_log_reader_seek(s->reader, segment, err));
+    while ((part.flags & LS_WS_TRX_START) == 0 && ls_log_reader_pos(s->reader).index < end &&
            ls_log_reader_pos(s->reader).seqno < c->seqno) {
-        rc = ls_log_reader_next(s->reader, &s->entry, err);
-        rc = rc != LS_OK ? rc : read_part(s, c, &part, err);
+        LS_TRY(ls_log_reader_next(s->reader, &s->entry, err));
+        LS_TRY(read_part(s, c, &part, err));
     }
     *begins = (part.flags & LS_WS_TRX_START) != 0;
-    return rc;
+    return LS_OK;
 }
 
 /* Moves the reader to the start of the segment in which the transaction begins. */
@@ -158,10 +157,10 @@ static enum ls_rc seek_beginning(struct scan *s, const struct ls_discarded_commi
 {
     for (size_t i = ls_log_files_find_seqno(&s->files, c->seqno - 1) + 1; i-- > 0;) {
         bool begins = false;
-        enum ls_rc rc = begins_in(s, i, c, &begins, err);
 
-        if (rc != LS_OK || begins) {
-            return rc != LS_OK ? rc : ls_log_reader_seek(s->reader, i, err);
+        LS_TRY(begins_in(s, i, c, &begins, err));
+        if (begins) {
+            return ls_log_reader_seek(s->reader, i, err);
         }
     }
     return LS_E_NOTFOUND;
@@ -192,27 +191,27 @@ static void note_summary(struct scan *s, const struct part *part, struct ls_disc
 static enum ls_rc copy_entry(struct scan *s, struct ls_log_copy *to, struct ls_error *err)
 {
     const struct ls_log_place place = ls_log_reader_place(s->reader);
-    enum ls_rc rc = ls_log_reader_revisit(s->reader, &place, &s->entry, err);
+
+    LS_TRY(ls_log_reader_revisit(s->reader, &place, &s->entry, err));
 
     s->entry.verdict = LS_VERDICT_PASS;
-    return rc != LS_OK ? rc : ls_log_excerpt_append(to, s->reader, &s->entry, err);
+    return ls_log_excerpt_append(to, s->reader, &s->entry, err);
 }
 
 /* *flags: of the last write-set. */
 static enum ls_rc copy_parts(struct scan *s, struct ls_discarded_commit *c, struct ls_log_copy *to,
                              uint32_t *flags, struct ls_error *err)
 {
-    enum ls_rc rc = LS_OK;
     struct part part = {};
     bool begun = false;
 
     if (ls_log_reader_config(s->reader, &s->config)) {
         note_name(s, c);
     }
-    while (rc == LS_OK && ls_log_reader_pos(s->reader).seqno < c->seqno) {
-        rc = ls_log_reader_next(s->reader, &s->entry, err);
-        rc = rc != LS_OK ? rc : read_part(s, c, &part, err);
-        bool config = rc == LS_OK && !begun && s->entry.type == LS_ENTRY_CONFIG &&
+    while (ls_log_reader_pos(s->reader).seqno < c->seqno) {
+        LS_TRY(ls_log_reader_next(s->reader, &s->entry, err));
+        LS_TRY(read_part(s, c, &part, err));
+        bool config = !begun && s->entry.type == LS_ENTRY_CONFIG &&
                       read_payload(s, LS_CONFIG_MAX_BYTES) &&
                       ls_config_decode(s->bytes, s->entry.size, &s->config, NULL) == LS_OK;
         if (config) {
@@ -221,10 +220,12 @@ static enum ls_rc copy_parts(struct scan *s, struct ls_discarded_commit *c, stru
             note_summary(s, &part, c);
         }
         begun = begun || part.found;
-        rc = rc == LS_OK && (config || part.found) ? copy_entry(s, to, err) : rc;
+        if (config || part.found) {
+            LS_TRY(copy_entry(s, to, err));
+        }
     }
     *flags = part.flags;
-    return rc == LS_OK && !part.found ? LS_E_NOTFOUND : rc;
+    return part.found ? LS_OK : LS_E_NOTFOUND;
 }
 
 /* The words on a held statement precede the result of the vote on it. */
@@ -232,20 +233,35 @@ static enum ls_rc copy_clearances(struct scan *s, int64_t seqno, struct ls_log_c
                                   struct ls_error *err)
 {
     const struct ls_record *r = &s->record;
-    enum ls_rc rc = LS_OK;
 
-    while (rc == LS_OK && (rc = ls_log_reader_next(s->reader, &s->entry, err)) == LS_OK) {
+    for (;;) {
+        LS_TRY(ls_log_reader_next(s->reader, &s->entry, err));
         if (!read_record(s)) {
             continue;
         }
         if (r->kind == LS_RECORD_KIND_VOTE && r->vote.is_result && r->vote.seqno == seqno) {
-            break;
+            return LS_OK;
         }
         if (r->kind == LS_RECORD_KIND_CLEARANCE && r->clearance.seqno == seqno) {
-            rc = copy_entry(s, to, err);
+            LS_TRY(copy_entry(s, to, err));
         }
     }
-    return rc;
+}
+
+/* Writes the commit's excerpt to `path`. The caller closes *to, also after a failure. */
+static enum ls_rc write_excerpt(struct scan *s, const struct ls_discarded_log *log,
+                                struct ls_discarded_commit *c, const char *path,
+                                struct ls_log_copy **to, struct ls_error *err)
+{
+    uint32_t flags = 0;
+
+    LS_TRY(seek_beginning(s, c, err));
+    LS_TRY(ls_log_excerpt_open(path, log->encrypts ? log->key_file : "", to, err));
+    LS_TRY(copy_parts(s, c, *to, &flags, err));
+    if ((flags & LS_WS_HELD) != 0) {
+        LS_TRY(copy_clearances(s, c->seqno, *to, err));
+    }
+    return ls_log_excerpt_finish(*to, err);
 }
 
 enum ls_rc ls_discarded_save_rows(const struct ls_discarded_log *log, struct ls_discarded_commit *c,
@@ -253,16 +269,9 @@ enum ls_rc ls_discarded_save_rows(const struct ls_discarded_log *log, struct ls_
 {
     struct ls_log_copy *to = NULL;
     struct scan *s = NULL;
-    uint32_t flags = 0;
     enum ls_rc rc = open_scan(log, &s, err);
 
-    rc = rc != LS_OK ? rc : seek_beginning(s, c, err);
-    rc = rc != LS_OK ? rc : ls_log_excerpt_open(path, log->encrypts ? log->key_file : "", &to, err);
-    rc = rc != LS_OK ? rc : copy_parts(s, c, to, &flags, err);
-    if (rc == LS_OK && (flags & LS_WS_HELD) != 0) {
-        rc = copy_clearances(s, c->seqno, to, err);
-    }
-    rc = rc != LS_OK ? rc : ls_log_excerpt_finish(to, err);
+    rc = rc != LS_OK ? rc : write_excerpt(s, log, c, path, &to, err);
     if (rc != LS_OK && to != NULL) {
         (void)ls_file_unlink(path, NULL);
     }

@@ -106,12 +106,12 @@ static enum ls_rc add_in_both_series(struct ls_ws_builder *b, const struct ls_ro
 {
     const struct ls_piece row = key->parts[ROW];
     const size_t at = ls_version_end_find(row, LS_ENDS_IN_2038);
-    const enum ls_rc rc = ls_row_key_add(b, key);
     struct ls_row_key newer = *key;
     uint8_t bytes[LS_ROW_KEY_MAX];
 
-    if (rc != LS_OK || at == row.len || row.len > sizeof(bytes)) {
-        return rc;
+    LS_TRY(ls_row_key_add(b, key));
+    if (at == row.len || row.len > sizeof(bytes)) {
+        return LS_OK;
     }
     newer.parts[ROW].data = memcpy(bytes, row.data, row.len);
     bytes[at] = LS_ENDS_IN_2106;

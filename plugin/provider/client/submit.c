@@ -42,10 +42,7 @@ enum ls_rc ls_submit_add_keys(struct ls_ws_builder *b, const wsrep_key_t *keys, 
             parts[k].data = keys[i].key_parts[k].ptr;
             parts[k].len = keys[i].key_parts[k].len;
         }
-        enum ls_rc rc = ls_ws_add_key(b, parts, keys[i].key_parts_num, type);
-        if (rc != LS_OK) {
-            return rc;
-        }
+        LS_TRY(ls_ws_add_key(b, parts, keys[i].key_parts_num, type));
     }
     return LS_OK;
 }

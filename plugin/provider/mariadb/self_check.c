@@ -10,6 +10,7 @@
 #include "plugin/provider/mariadb/server/abi/symbols.h"
 #include "plugin/provider/mariadb/server/locks/victim.h"
 
+#include "wsrep/base/scope.h"
 #include "wsrep/os/clock.h"
 #include "wsrep/os/file.h"
 #include "wsrep/os/process.h"
@@ -144,26 +145,28 @@ static int run_server(const char *folder, const char *provider, unsigned sets, c
 static enum ls_rc read_output(const char *output, int status, struct ls_gaps *found,
                               struct ls_error *err)
 {
-    char *text = NULL;
+    LS_AUTO char *text = NULL;
     size_t size;
-    enum ls_rc rc = ls_file_read_small(output, OUTPUT_MAX, &text, &size, err);
 
     if (status == LS_PROCESS_DENIED) {
-        rc = ls_error_set(err, LS_E_IO,
-                          "the server is not permitted to execute its own program. Under AppArmor, "
-                          "include /usr/share/lockstep/apparmor-mariadbd in "
-                          "/etc/apparmor.d/local/mariadbd");
-    } else if (rc == LS_OK && strstr(text, BEGUN) == NULL) {
-        rc = ls_error_set(err, LS_E_IO, "its throwaway server has not started, see %s", output);
-    } else if (rc == LS_OK && (status != 0 || strstr(text, ENDED) == NULL)) {
+        return ls_error_set(
+            err, LS_E_IO,
+            "the server is not permitted to execute its own program. Under AppArmor, "
+            "include /usr/share/lockstep/apparmor-mariadbd in "
+            "/etc/apparmor.d/local/mariadbd");
+    }
+    LS_TRY(ls_file_read_small(output, OUTPUT_MAX, &text, &size, err));
+    if (strstr(text, BEGUN) == NULL) {
+        return ls_error_set(err, LS_E_IO, "its throwaway server has not started, see %s", output);
+    }
+    if (status != 0 || strstr(text, ENDED) == NULL) {
         ls_gaps_add(found, "a self-check without a crash or a hang, see " OUTPUT_NAME,
                     LS_FOR_SAFETY);
-    } else if (rc == LS_OK) {
+    } else {
         ls_gaps_add_lines(found, strstr(text, BEGUN));
         (void)ls_file_unlink(output, NULL);
     }
-    free(text);
-    return rc;
+    return LS_OK;
 }
 
 enum ls_rc ls_self_check_run(unsigned sets, struct ls_gaps *found, struct ls_error *err)
@@ -177,13 +180,12 @@ enum ls_rc ls_self_check_run(unsigned sets, struct ls_gaps *found, struct ls_err
     snprintf(folder, sizeof(folder), "%s" FOLDER_NAME, ls_symbols.data_dir);
     snprintf(schema, sizeof(schema), "%s/mysql", folder);
     snprintf(output, sizeof(output), "%s" OUTPUT_NAME, ls_symbols.data_dir);
-    enum ls_rc rc = ls_tree_remove(folder, err);
-    rc = rc != LS_OK ? rc : ls_tree_make_dir(folder, LS_TREE_PRIVATE, err);
-    rc = rc != LS_OK ? rc : ls_tree_make_dir(schema, LS_TREE_PRIVATE, err);
-    if (rc == LS_OK) {
-        rc = read_output(output, run_server(folder, provider, sets, output), found, err);
-        (void)ls_tree_remove(folder, NULL);
-    }
+    LS_TRY(ls_tree_remove(folder, err));
+    LS_TRY(ls_tree_make_dir(folder, LS_TREE_PRIVATE, err));
+    LS_TRY(ls_tree_make_dir(schema, LS_TREE_PRIVATE, err));
+    const enum ls_rc rc =
+        read_output(output, run_server(folder, provider, sets, output), found, err);
+    (void)ls_tree_remove(folder, NULL);
     return rc;
 }
 

@@ -286,6 +286,23 @@ static uint64_t untagged_from(const struct ls_provider *p, int64_t file)
                                                              : LS_BIN_LOG_HEADER_SIZE;
 }
 
+/* Syncs InnoDB, and then sets the mark to the binary log's end, *from, or clears it. */
+static enum ls_rc record_lead(struct ls_provider *p, enum ls_binlog_lead lead,
+                              struct ls_binlog_place *from, struct ls_error *err)
+{
+    LS_TRY(ls_innodb_sync(&p->innodb, err));
+    if (lead == LS_LEAD_NONE) {
+        return ls_recovery_mark_clear(directory(p), LS_MARK_BINLOG, err);
+    }
+    LS_TRY(ls_binlog_end(from, err));
+    from->offset = lead == LS_LEAD_UNTAGGED ? untagged_from(p, from->file) : 0;
+    if (ls_binlog_link(from->file, err) != LS_OK) {
+        ls_info("Cannot keep the binary log's current file from a purge after a crash: %s",
+                err->text);
+    }
+    return set_mark(p, *from, err);
+}
+
 /* Brings InnoDB's disk up to the binary log, so that nothing before this moment is applied again.
  * That also covers the transactions that were prepared before innodb_flush_log_at_trx_commit
  * became 1. All earlier seqnos are applied. */
@@ -293,19 +310,8 @@ static void settle(struct ls_provider *p, enum ls_binlog_lead lead)
 {
     struct ls_error err = {};
     struct ls_binlog_place from = any_file;
-    enum ls_rc rc = ls_innodb_sync(&p->innodb, &err);
+    const enum ls_rc rc = record_lead(p, lead, &from, &err);
 
-    if (rc == LS_OK && lead != LS_LEAD_NONE) {
-        rc = ls_binlog_end(&from, &err);
-        from.offset = lead == LS_LEAD_UNTAGGED ? untagged_from(p, from.file) : 0;
-        if (rc == LS_OK && ls_binlog_link(from.file, &err) != LS_OK) {
-            ls_info("Cannot keep the binary log's current file from a purge after a crash: %s",
-                    err.text);
-        }
-        rc = rc == LS_OK ? set_mark(p, from, &err) : rc;
-    } else if (rc == LS_OK) {
-        rc = ls_recovery_mark_clear(directory(p), LS_MARK_BINLOG, &err);
-    }
     check(rc, &err);
     if (rc == LS_OK) {
         ls_binlog_unlink_others(p->server.data_dir, from.file);

@@ -161,16 +161,17 @@ enum ls_rc ls_transport_reserve(struct ls_provider *p, enum ls_script_method met
 {
     struct ls_sst_transport *t = &p->transfer->transport;
     uint16_t port = 0;
-    enum ls_rc rc =
-        method == LS_SCRIPT_MARIABACKUP ? ls_script_options_source_port(&port, err) : LS_OK;
 
-    if (rc != LS_OK || port == t->reserved_port) {
-        return rc;
+    if (method == LS_SCRIPT_MARIABACKUP) {
+        LS_TRY(ls_script_options_source_port(&port, err));
+    }
+    if (port == t->reserved_port) {
+        return LS_OK;
     }
     if (t->reserved_port != 0) {
         ls_listen_close(t->reserved_fd);
     }
-    rc = port != 0 ? ls_listen_reserve(port, &t->reserved_fd, err) : LS_OK;
+    const enum ls_rc rc = port != 0 ? ls_listen_reserve(port, &t->reserved_fd, err) : LS_OK;
     t->reserved_port = rc == LS_OK ? port : 0;
     return rc;
 }

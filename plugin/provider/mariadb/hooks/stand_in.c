@@ -145,10 +145,9 @@ enum ls_rc ls_stand_in_cover(struct ls_error *err)
     }
     for (size_t slot = 0; slot < LS_MAX_HA; slot++) {
         const struct ls_server_plugin *p = engine_at(slot);
-        const enum ls_rc rc = p != NULL && !is_local(p) ? cover(p, err) : LS_OK;
 
-        if (rc != LS_OK) {
-            return rc;
+        if (p != NULL && !is_local(p)) {
+            LS_TRY(cover(p, err));
         }
     }
     return LS_OK;

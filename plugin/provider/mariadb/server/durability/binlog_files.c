@@ -11,6 +11,7 @@
 #include "plugin/server/constants.h"
 
 #include "wsrep/base/cursor.h"
+#include "wsrep/base/scope.h"
 #include "wsrep/os/file.h"
 #include "wsrep/os/link.h"
 
@@ -116,11 +117,9 @@ static enum ls_rc move_window(struct file *f, uint64_t offset, struct ls_error *
     }
     ls_server_extend_start();
     f->start = offset;
-    enum ls_rc rc =
-        ls_file_read_at(f->fd, f->window, WINDOW_BYTES, offset, &f->filled, f->path, err);
-    return rc == LS_OK && end > f->start + f->filled
-               ? ls_error_set(err, LS_E_IO, "%s has become shorter", f->path)
-               : rc;
+    LS_TRY(ls_file_read_at(f->fd, f->window, WINDOW_BYTES, offset, &f->filled, f->path, err));
+    return end > f->start + f->filled ? ls_error_set(err, LS_E_IO, "%s has become shorter", f->path)
+                                      : LS_OK;
 }
 
 static void take_xid(struct scan *s, const uint8_t *event, uint64_t offset)
@@ -173,22 +172,17 @@ static enum ls_rc read_event(struct file *f, uint64_t offset, uint32_t size, str
  * event says whether it is encrypted. */
 static enum ls_rc read_events(struct file *f, struct scan *s, struct ls_error *err)
 {
-    enum ls_rc rc = LS_OK;
-
     s->end = LS_BIN_LOG_HEADER_SIZE;
-    for (uint64_t count = 1; rc == LS_OK && s->end + LS_EVENT_HEADER <= f->size; count++) {
-        rc = move_window(f, s->end, err);
-        if (rc != LS_OK) {
-            break;
-        }
+    for (uint64_t count = 1; s->end + LS_EVENT_HEADER <= f->size; count++) {
+        LS_TRY(move_window(f, s->end, err));
         uint32_t size = u32_at(f->window + (s->end - f->start) + LS_EVENT_SIZE_AT);
         if (size < LS_EVENT_HEADER || size > f->size - s->end) {
             break;
         }
-        rc = read_event(f, s->end, size, s, err);
+        LS_TRY(read_event(f, s->end, size, s, err));
         s->end = count == 2 && s->from > s->end + size ? s->from : s->end + size;
     }
-    return rc;
+    return LS_OK;
 }
 
 static enum ls_rc read_file(const char *path, struct scan *s, struct ls_error *err)
@@ -235,9 +229,9 @@ static enum ls_rc find_index(char path[PATH_MAX], struct ls_error *err)
 static enum ls_rc read_index(char **text, size_t *size, struct ls_error *err)
 {
     char path[PATH_MAX];
-    enum ls_rc rc = find_index(path, err);
 
-    return rc == LS_OK ? ls_file_read_small(path, INDEX_MAX, text, size, err) : rc;
+    LS_TRY(find_index(path, err));
+    return ls_file_read_small(path, INDEX_MAX, text, size, err);
 }
 
 /* The bytes of the index from shortly before its former end. Its size alone would not show a
@@ -327,18 +321,16 @@ static enum ls_rc read_head(const char *path, uint64_t *size, bool *is_first, st
 /* The path of the file that the server is writing. */
 static enum ls_rc find_newest(char path[PATH_MAX], struct ls_error *err)
 {
-    char *text = NULL;
+    LS_AUTO char *text = NULL;
     size_t size = 0;
-    enum ls_rc rc = read_index(&text, &size, err);
-    const char *last = rc == LS_OK ? take_last(text, &size) : NULL;
 
-    if (last != NULL) {
-        (void)snprintf(path, PATH_MAX, "%s", last);
-    } else if (rc == LS_OK) {
-        rc = ls_error_set(err, LS_E_NOTFOUND, "the index of the binary log is empty");
+    LS_TRY(read_index(&text, &size, err));
+    const char *last = take_last(text, &size);
+    if (last == NULL) {
+        return ls_error_set(err, LS_E_NOTFOUND, "the index of the binary log is empty");
     }
-    free(text);
-    return rc;
+    (void)snprintf(path, PATH_MAX, "%s", last);
+    return LS_OK;
 }
 
 enum ls_rc ls_binlog_end(struct ls_binlog_place *end, struct ls_error *err)
@@ -396,14 +388,14 @@ static enum ls_rc find_names(int64_t number, struct names *n, struct ls_error *e
 enum ls_rc ls_binlog_link(int64_t number, struct ls_error *err)
 {
     struct names n;
-    enum ls_rc rc = find_names(number, &n, err);
 
-    if (rc != LS_OK || ls_file_is_same(n.file, n.link)) {
-        return rc;
+    LS_TRY(find_names(number, &n, err));
+    if (ls_file_is_same(n.file, n.link)) {
+        return LS_OK;
     }
     (void)ls_file_unlink(n.link, NULL);
-    rc = ls_link_hard(n.file, n.link, err);
-    return rc == LS_OK ? ls_file_sync_dir(n.dir, err) : rc;
+    LS_TRY(ls_link_hard(n.file, n.link, err));
+    return ls_file_sync_dir(n.dir, err);
 }
 
 /* With only_numbers, the name must have nothing but a number after the prefix. */
@@ -476,12 +468,12 @@ struct search {
  * marked one. */
 static enum ls_rc read_heads(struct search *s, struct ls_error *err)
 {
-    char *text = NULL;
+    LS_AUTO char *text = NULL;
     size_t size = 0;
-    const enum ls_rc rc = read_index(&text, &size, err);
     const char *path;
 
-    while (rc == LS_OK && (path = take_last(text, &size)) != NULL) {
+    LS_TRY(read_index(&text, &size, err));
+    while ((path = take_last(text, &size)) != NULL) {
         const int64_t number = number_of(path);
         const bool follows_reset = size == 0 && number < s->from.file;
         uint64_t bytes;
@@ -494,8 +486,7 @@ static enum ls_rc read_heads(struct search *s, struct ls_error *err)
         }
         s->next_process = is_first && !follows_reset ? number : s->next_process;
     }
-    free(text);
-    return rc;
+    return LS_OK;
 }
 
 static struct scan scan_of(const struct search *s, int64_t number)

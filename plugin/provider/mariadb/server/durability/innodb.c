@@ -462,8 +462,10 @@ static enum ls_rc sync_redo(const struct ls_innodb *innodb, struct ls_error *err
         ls_file_close(fd);
         fd = -1;
     }
-    enum ls_rc rc = fd < 0 ? ls_file_open(path, LS_FILE_READ, &fd, err) : LS_OK;
-    return rc == LS_OK ? ls_file_sync_data(fd, path, err) : rc;
+    if (fd < 0) {
+        LS_TRY(ls_file_open(path, LS_FILE_READ, &fd, err));
+    }
+    return ls_file_sync_data(fd, path, err);
 }
 
 /* The threads that arrive during one sync share the next. */

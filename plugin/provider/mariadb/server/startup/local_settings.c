@@ -11,6 +11,7 @@
 #include "plugin/sql/init_script.h"
 #include "wsrep/base/alloc.h"
 #include "wsrep/base/logger.h"
+#include "wsrep/base/scope.h"
 #include "wsrep/os/file.h"
 
 #include <limits.h>
@@ -110,6 +111,21 @@ static enum ls_rc check_login(const char *lines, struct ls_error *err)
     return rc;
 }
 
+static enum ls_rc check_options(const char *lines, struct ls_error *err)
+{
+    LS_TRY(check_filters(lines, err));
+    LS_TRY(check_binlog_engine(lines, err));
+    LS_TRY(check_file(lines, err));
+    LS_TRY(check_login(lines, err));
+    if (ls_symbols.binlog_filter != NULL && ls_symbols.filters_no_db != NULL &&
+        !ls_server_replicates_all_rows()) {
+        return ls_error_set(
+            err, LS_E_INVAL,
+            "binlog_do_db or binlog_ignore_db would keep rows on this node. " BINLOG_ADVICE);
+    }
+    return LS_OK;
+}
+
 enum ls_rc ls_local_settings_check(struct ls_error *err)
 {
     struct ls_edit lines = {};
@@ -117,9 +133,10 @@ enum ls_rc ls_local_settings_check(struct ls_error *err)
     if (!ls_server_has_tables()) {
         return LS_OK;
     }
-    char *command = ls_start_options_of_command();
-    char *files = ls_start_option_is_on(command, "no-defaults") ? ls_strdup("")
-                                                                : ls_script_options_in_files();
+    LS_AUTO char *command = ls_start_options_of_command();
+    LS_AUTO char *files = ls_start_option_is_on(command, "no-defaults")
+                              ? ls_strdup("")
+                              : ls_script_options_in_files();
     if (files == NULL || command == NULL) {
         ls_warn(
             "Cannot read this server's options with my_print_defaults. Make sure that they have "
@@ -129,18 +146,7 @@ enum ls_rc ls_local_settings_check(struct ls_error *err)
     for (size_t i = 0; i < sizeof(parts) / sizeof(parts[0]); i++) {
         ls_edit_append(&lines, parts[i], strlen(parts[i]));
     }
-    enum ls_rc rc = check_filters(lines.text, err);
-    rc = rc == LS_OK ? check_binlog_engine(lines.text, err) : rc;
-    rc = rc == LS_OK ? check_file(lines.text, err) : rc;
-    rc = rc == LS_OK ? check_login(lines.text, err) : rc;
-    if (rc == LS_OK && ls_symbols.binlog_filter != NULL && ls_symbols.filters_no_db != NULL &&
-        !ls_server_replicates_all_rows()) {
-        rc = ls_error_set(
-            err, LS_E_INVAL,
-            "binlog_do_db or binlog_ignore_db would keep rows on this node. " BINLOG_ADVICE);
-    }
+    const enum ls_rc rc = check_options(lines.text, err);
     free(lines.text);
-    free(files);
-    free(command);
     return rc;
 }

@@ -5,6 +5,7 @@
 #include "plugin/provider/mariadb/server/abi/symbols.h"
 
 #include "sst/transport/script.h"
+#include "wsrep/base/scope.h"
 #include "wsrep/os/capture.h"
 #include "wsrep/os/process.h"
 
@@ -37,41 +38,34 @@ static enum ls_rc print_group(const char *group, char **out, struct ls_error *er
 
 enum ls_rc ls_script_options_plain_methods(uint32_t *out, struct ls_error *err)
 {
-    char *server = NULL, *sst = NULL, *xtrabackup = NULL, *mariabackup = NULL;
+    LS_AUTO char *server = NULL;
+    LS_AUTO char *sst = NULL;
+    LS_AUTO char *xtrabackup = NULL;
+    LS_AUTO char *mariabackup = NULL;
 
     *out = 0;
     if (ls_symbols.version == NULL) {
         return LS_OK; /* this process is no server, and has no scripts */
     }
-    enum ls_rc rc = print_group("--mysqld", &server, err);
-    if (rc == LS_OK) {
-        rc = print_group("sst", &sst, err);
-    }
-    if (rc == LS_OK) {
-        rc = print_group("xtrabackup", &xtrabackup, err);
-    }
-    if (rc == LS_OK) {
-        rc = print_group("mariabackup", &mariabackup, err);
-    }
-    if (rc == LS_OK) {
-        *out = ls_script_plain_methods(&(struct ls_script_options){
-            server, sst, xtrabackup, mariabackup, ls_script_finds_stunnel()});
-    }
-    free(server);
-    free(sst);
-    free(xtrabackup);
-    free(mariabackup);
-    return rc;
+    LS_TRY(print_group("--mysqld", &server, err));
+    LS_TRY(print_group("sst", &sst, err));
+    LS_TRY(print_group("xtrabackup", &xtrabackup, err));
+    LS_TRY(print_group("mariabackup", &mariabackup, err));
+    *out = ls_script_plain_methods(&(struct ls_script_options){server, sst, xtrabackup, mariabackup,
+                                                               ls_script_finds_stunnel()});
+    return LS_OK;
 }
 
 enum ls_rc ls_script_options_source_port(uint16_t *out, struct ls_error *err)
 {
-    char *sst = NULL;
-    const enum ls_rc rc = ls_symbols.version != NULL ? print_group("sst", &sst, err) : LS_OK;
+    LS_AUTO char *sst = NULL;
 
-    *out = rc == LS_OK && sst != NULL ? ls_script_source_port(sst) : 0;
-    free(sst);
-    return rc;
+    *out = 0;
+    if (ls_symbols.version != NULL) {
+        LS_TRY(print_group("sst", &sst, err));
+        *out = sst != NULL ? ls_script_source_port(sst) : 0;
+    }
+    return LS_OK;
 }
 
 static void normalize_names(char *text)
