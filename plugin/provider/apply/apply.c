@@ -39,6 +39,7 @@
 #include "plugin/provider/recovery/binlog.h"
 #include "plugin/provider/source/position.h"
 
+#include "wsrep/base/assert.h"
 #include "wsrep/base/logger.h"
 #include "wsrep/os/clock.h"
 #include "wsrep/os/spill.h"
@@ -500,7 +501,9 @@ static enum ls_rc wait_until(struct ls_provider *p, void *recv_ctx, int64_t seqn
 
 void ls_apply_wait(struct ls_provider *p, void *recv_ctx, int64_t seqno)
 {
-    (void)wait_until(p, recv_ctx, seqno, -1); /* only a deadline makes it fail */
+    const enum ls_rc rc = wait_until(p, recv_ctx, seqno, -1);
+
+    LS_ASSERT(rc == LS_OK); /* only a deadline makes it fail */
 }
 
 /* For a write-set that failed certification the server only stores the position. InnoDB writes its
@@ -583,6 +586,10 @@ void ls_apply_item(struct ls_provider *p, void *recv_ctx, struct ls_item *item,
     struct ls_remote r = {.kind = LS_HANDLE_REMOTE, .seqno = item->seqno};
     bool waited = ls_monitor_position(&p->apply_order) < item->depends_on;
 
+    /* Certification has given it an earlier dependency. And it has not passed yet (provider
+     * invariant 2): the monitor would notice that only after its rows were applied twice. */
+    LS_ASSERT(item->depends_on < item->seqno);
+    LS_ASSERT(ls_monitor_position(&p->apply_order) < item->seqno);
     ls_apply_wait(p, recv_ctx, item->depends_on);
     if (item->unwanted || is_superseded(p, item)) {
         finish(p, &r);

@@ -30,10 +30,12 @@ void ls_apply_item_done(struct ls_provider *p, struct ls_item *item);
 /* Waits until everything up to seqno is applied. Meanwhile this applier applies what was handed
  * over (order/queue.h). */
 void ls_apply_wait(struct ls_provider *p, void *recv_ctx, int64_t seqno);
+/* Applies the item once its dependencies are, and passes its seqno through both monitors. */
 void ls_apply_item(struct ls_provider *p, void *recv_ctx, struct ls_item *item,
                    wsrep_bool_t *exit_loop);
-/* The same for long waits, which it logs every ten seconds with `what_for`. recv_ctx is NULL on
- * a thread that is no applier; only then `ends` (may be NULL; it gets p) can end the wait. */
+/* Waits until everything up to seqno is applied, and logs a long wait every ten seconds with
+ * `what_for`. recv_ctx is NULL on a thread that is no applier; only then `ends` (may be NULL; it
+ * gets p) can end the wait. */
 void ls_apply_drain(struct ls_provider *p, void *recv_ctx, int64_t seqno, int64_t deadline_us,
                     ls_monitor_cancel ends, const char *what_for);
 

@@ -15,7 +15,8 @@ struct ls_provider;
 /* Looks the server's tmpdir up; at init, while no plugin is being installed. */
 void ls_cache_space_find(void);
 
-/* Call it for each write-set that is delivered, also for this node's own. */
+/* Notes the size of the largest write-set. Call it for each one that is delivered, also for this
+ * node's own. */
 void ls_cache_space_note_delivered(uint64_t size);
 
 /* Counts a write-set as being applied, until the release. False: it must wait for all earlier ones.

@@ -127,6 +127,9 @@ static void take_followers(struct run *run)
 
     run->patience = atomic_load(&p->queue.saves_cpu) ? INT64_MAX : run->applied;
     while (ls_queue_take_following(&p->queue, may_follow, run, &next)) {
+        /* The rule takes consecutive seqnos, so the place of an item in the run is its seqno's. */
+        LS_ASSERT(run->count < LS_GROUP_SEQNOS &&
+                  next.seqno == run->span.first + (int64_t)run->count);
         struct ls_item *item = &run->items[run->count];
         struct ls_ws_view *view = &run->views[run->count++];
 
@@ -223,6 +226,11 @@ static bool present(const struct run *run, void *recv_ctx, struct ls_remote *r,
 
 bool ls_group_takes_back(struct ls_remote *r)
 {
+    /* A group has at least two members among its seqnos, and a single write-set only its own seqno.
+     */
+    LS_ASSERT(r->group.members == 0
+                  ? r->group.earlier == 0
+                  : r->group.members > 1 && r->group.members <= r->group.earlier + 1);
     if (r->group.members > 0 && !r->left && ls_apply_failure_is_seen(false)) {
         r->group.is_taken_back = true;
         ls_stored_position_discard(true);
@@ -279,6 +287,10 @@ static size_t apply_group(const struct run *run, void *recv_ctx, wsrep_bool_t *e
     }
     r.seqno = run->items[count - 1].seqno;
     r.group.earlier = (int64_t)count - 1;
+    /* The server sees the last member's seqno, and the commit order waits for the first one's turn.
+     */
+    LS_ASSERT(run->items[count - 1].pass && r.seqno - r.group.earlier == run->span.first);
+    LS_ASSERT(ls_monitor_position(&p->apply_order) < run->span.first);
     r.after_crash = ls_reapply_covers(p, run->span.first);
     ls_running_apply_group(run->span.first, r.seqno);
 

@@ -19,6 +19,7 @@
 #include "plugin/binlog/table_writes.h"
 #include "plugin/sql/rewrite.h"
 #include "wsrep/base/alloc.h"
+#include "wsrep/base/assert.h"
 #include "wsrep/base/hash.h"
 #include "wsrep/base/logger.h"
 #include "wsrep/os/spill.h"
@@ -327,6 +328,8 @@ struct ls_other_engines ls_other_engines_begin_retry(struct ls_piece events)
 struct ls_other_engines ls_other_engines_begin(struct ls_provider *p, const struct ls_remote *r,
                                                uint32_t flags)
 {
+    /* The applier has waited for all earlier seqnos, on which has_passed_other_engines depends. */
+    LS_ASSERT(r->repeats_rows && ls_monitor_position(&p->apply_order) >= r->seqno - 1);
     const bool own = is_own(p, r), copied = is_in_own_snapshot(p, r, flags);
     const bool logs = ls_server_has_binlog() && r->seqno > atomic_load(&p->binlog.logged);
     const struct ls_other_engines o =

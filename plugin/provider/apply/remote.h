@@ -37,7 +37,7 @@ struct ls_remote {
 /* Whether this thread has been an applier, and is none any more. After a failed write-set the
  * server can then still pass that handle, whose event no longer exists. */
 bool ls_remote_is_gone(void);
-/* Sets that state for this thread. */
+/* Notes that this thread has stopped being an applier, or is one again. */
 void ls_remote_set_gone(bool is);
 
 #endif

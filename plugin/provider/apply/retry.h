@@ -46,7 +46,7 @@ void ls_retry_await_space(struct ls_provider *p, const struct ls_retry *r);
 /* For a TOI statement on such a node, which has no second attempt: the first takes a GTID. Returns
  * whether the server could not write the files of its tables now, and then sets `err`. */
 bool ls_retry_lacks_files(struct ls_provider *p, const struct ls_ddl_run *r, struct ls_error *err);
-/* Has an applier wait while that is so. */
+/* Has an applier wait while the server could not write the files of a TOI statement's tables. */
 void ls_retry_await_files(struct ls_provider *p, const struct ls_ddl_run *r);
 
 /* Begins an attempt on this thread. */

@@ -81,6 +81,7 @@ static struct ls_voting *begin(struct ls_provider *p, int64_t seqno)
     struct ls_votes *all = &p->apply->votes;
     struct ls_voting *v = NULL;
 
+    LS_ASSERT(find(p, seqno) == NULL); /* a seqno has one vote, and so one result */
     for (size_t i = 0; all->count >= KEPT && i < all->count; i++) {
         struct ls_voting *at = &all->held[i];
         if (is_over(at) && (v == NULL || at->ballot.seqno < v->ballot.seqno)) {

@@ -41,9 +41,10 @@ void ls_votes_retract(struct ls_provider *p, const struct ls_entry *e);
 void ls_votes_applied(struct ls_provider *p);
 /* Whether the cluster has decided that this write-set, which is not applied yet, failed. */
 bool ls_votes_failed(struct ls_provider *p, int64_t seqno);
-/* Whether it has decided that no node could apply it, and none has changed. */
+/* Whether the cluster has decided that no node could apply this write-set, and none has changed. */
 bool ls_votes_voided(struct ls_provider *p, int64_t seqno);
-/* Whether it has decided so, or the log has a node's error on it and no result yet. */
+/* Whether the cluster has decided that this write-set failed, or the log has a node's error on it
+ * and no result yet. */
 bool ls_votes_disputed(struct ls_provider *p, int64_t seqno);
 /* A write-set that has failed for the cluster is not applied, and counts as having failed here too.
  */
@@ -57,8 +58,9 @@ void ls_votes_note_dropped(struct ls_provider *p, int64_t seqno);
  * LS_STEP_REPEAT the caller must have it applied again. Call it before the seqno counts as applied.
  */
 enum ls_failure_step ls_votes_settle(struct ls_provider *p, const struct ls_failure *f);
-/* Returns whether that gives LS_STEP_REPEAT. Call it before the server stores the position. If it
- * returns false, call ls_votes_settle() when the server has passed its report. */
+/* Takes a failure through the rule as ls_votes_settle() does, and returns whether that gives
+ * LS_STEP_REPEAT. Call it before the server stores the position. If it returns false, call
+ * ls_votes_settle() when the server has passed its report. */
 bool ls_votes_settle_early(struct ls_provider *p, const struct ls_failure *f);
 /* Whether a node that waits after this failure may give the write-set up. */
 bool ls_votes_release(struct ls_provider *p, const struct ls_failure *f);

@@ -66,7 +66,7 @@ static const char *departure(const struct ls_config *view, const struct ls_membe
     }
 }
 
-/* Before the view at this log index takes effect. */
+/* Adds a view to the timeline, before it takes effect at this log index. */
 static void note_view(struct ls_provider *p, const struct ls_config *view, uint64_t index)
 {
     const struct ls_config *before = &p->cluster.config;
@@ -88,7 +88,8 @@ static void note_view(struct ls_provider *p, const struct ls_config *view, uint6
                     view->count == 1 ? "" : "s", changes);
 }
 
-/* The same for a configuration that is no view. */
+/* Adds the changes of roles to the timeline, before a configuration that is no view takes
+ * effect. */
 static void note_roles(struct ls_provider *p, const struct ls_config *next)
 {
     for (uint32_t i = 0; i < next->count; i++) {

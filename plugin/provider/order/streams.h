@@ -92,7 +92,8 @@ void ls_streams_forget_rollbacks(struct ls_streams *s);
 bool ls_streams_await_rollbacks(struct ls_streams *s, struct ls_trx *trx);
 /* After a BF abort of a transaction that may be waiting there. */
 void ls_streams_kick(struct ls_streams *s);
-/* The same wait for a causal read. False: the deadline came first. */
+/* Has a causal read wait until no rollback fragment is in flight. False: the deadline came
+ * first. */
 bool ls_streams_await_rollbacks_until(struct ls_streams *s, int64_t deadline_us);
 
 void ls_streams_add_undecided(struct ls_streams *s, struct ls_trx *trx);

@@ -19,7 +19,7 @@ void ls_node_storage_configure(struct ls_provider *p, const struct ls_provider_s
 bool ls_node_storage_syncs_once(const struct ls_provider *p);
 /* Puts all commits so far on the disk, and the position, or aborts. */
 void ls_node_storage_sync(struct ls_provider *p);
-/* The same, with cluster.managed (rule 59). */
+/* Does what ls_node_storage_sync() does, but only under cluster.managed (rule 59). */
 void ls_node_storage_sync_for_manager(struct ls_provider *p);
 
 /* ---- how far the database is on disk ---- */

@@ -13,7 +13,8 @@ void ls_views_connected(struct ls_provider *p, void *recv_ctx, struct ls_item *i
 void ls_views_wake_server(struct ls_provider *p, void *recv_ctx);
 void ls_views_primary(struct ls_provider *p, void *recv_ctx, struct ls_item *item);
 void ls_views_nonprimary(struct ls_provider *p, void *recv_ctx, struct ls_item *item);
-/* The same for an applier that cannot get to that item, because it waits for a clearance. */
+/* Shows the non-primary view on an applier that cannot get to its item, because it waits for a
+ * clearance. */
 void ls_views_cut_off(struct ls_provider *p, void *recv_ctx);
 void ls_views_roles(struct ls_provider *p, const struct ls_item *item);
 void ls_views_synced(struct ls_provider *p, void *recv_ctx, struct ls_item *item);

@@ -15,7 +15,7 @@ struct ls_provider;
 /* Returns 0 if this method can copy this node's tables, or else the negative error that a donor
  * announces. */
 int ls_outside_tables_check(const struct ls_provider *p, const char *method);
-/* The same on a donor, which logs the tables. */
+/* Answers a donor's request as ls_outside_tables_check() does, and logs the tables. */
 int ls_outside_tables_check_request(const struct ls_provider *p, const char *method);
 /* The cause and the advice, if the error is one of those; otherwise NULL. */
 const char *ls_outside_tables_refusal(int64_t error);

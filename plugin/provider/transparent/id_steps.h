@@ -13,8 +13,8 @@ struct ls_provider;
 
 /* Gives the server the step that is due. is_on: the switch. It runs SQL. */
 void ls_transparent_steps_switch(struct ls_provider *p, bool is_on);
-/* The same for a change of the members or their reports. It does nothing while the switch is off.
- */
+/* Gives the server the step that is due after a change of the members or their reports. It does
+ * nothing while the switch is off. */
 void ls_transparent_steps_follow(struct ls_provider *p);
 
 /* Whether this node must not become Synced yet. It takes no lock. */

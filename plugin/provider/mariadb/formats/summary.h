@@ -16,7 +16,7 @@ struct ls_query_session;
  * a literal or a row value. It is one line of valid UTF-8, and never empty. events: any bytes. */
 void ls_summary_of(const void *events, size_t size, char out[LS_SUMMARY_SIZE]);
 
-/* The same in parts, under the same rules. Each may be empty. */
+/* A summary in parts, under the rules of ls_summary_of(). Each may be empty. */
 struct ls_subject {
     char statement[LS_SUMMARY_SIZE];                      /* "ALTER TABLE"; empty for row changes */
     char schema[LS_SUMMARY_SIZE], table[LS_SUMMARY_SIZE]; /* the first table, without quotes */

@@ -22,7 +22,7 @@ void ls_id_steps_note_applied(const struct ls_piece name[2]);
 /* Notes that a transaction has written these tables, and lost a conflict. Each is the name of its
  * struct ls_table_traits. */
 void ls_id_steps_note_loss(const uint64_t *tables, size_t count);
-/* The same for one table, by its schema and name. */
+/* Notes a lost conflict for one table, by its schema and name. */
 void ls_id_steps_note_collision(const struct ls_piece name[2]);
 /* Notes the tables of a TOI statement that has been ordered. */
 void ls_id_steps_note_ddl(const struct ls_ws_view *statement);

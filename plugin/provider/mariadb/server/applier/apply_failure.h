@@ -24,7 +24,7 @@ bool ls_apply_failure_is_of_copy(unsigned code, const char *message);
 /* Records an error that the server has raised. `is_first` says that the connection had none before
  * it. */
 void ls_apply_failure_note(unsigned code, const char *message, bool is_first);
-/* The same for one that the audit interface reports, before the connection has it. */
+/* Records an error that the audit interface reports, before the connection has it. */
 void ls_apply_failure_note_audited(unsigned code, const char *message);
 /* Returns this thread's errors since the reset, in their order; NULL behind the last. Those that
  * the server had cleared when it raised the next are left out. */

@@ -35,8 +35,9 @@ bool ls_recover_server_is_starting(void);
 /* Fills in the view of a lineage that has its position. Only while the storage engine is closed.
  * If there is no such view, count stays 0 and the log says why. */
 void ls_stored_view_read(struct ls_lineage *l);
-/* The same from the query's output, which it changes: for each member a line with the cluster state
- * UUID, view number, view seqno and member UUID, separated by tabs; then a line "end". */
+/* Fills in a lineage's view from the query's output, which it changes: for each member a line with
+ * the cluster state UUID, view number, view seqno and member UUID, separated by tabs; then a line
+ * "end". */
 bool ls_stored_view_parse(char *text, struct ls_lineage *l);
 
 #endif

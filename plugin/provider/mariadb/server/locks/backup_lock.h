@@ -15,7 +15,8 @@ bool ls_backup_lock_is_held(void);
 /* Whether this thread's connection has a global read lock, or the lock of BLOCK_COMMIT. False also
  * if the server lacks a symbol. */
 bool ls_backup_lock_blocks_commits(void);
-/* The same, or the lock of BLOCK_DDL: those with which the server pauses the provider. */
+/* Whether this thread's connection has a lock that blocks commits, or that of BLOCK_DDL: those with
+ * which the server pauses the provider. */
 bool ls_backup_lock_pauses(void);
 /* Takes the lock that keeps a backup from reaching BLOCK_DDL, for this thread's connection and
  * without waiting. A client gets it only if no backup and no global read lock is in the way. An
