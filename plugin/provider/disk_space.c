@@ -12,7 +12,7 @@
 #include <inttypes.h>
 
 #define START_MIB 48 /* for ibtmp1 and two segments of the log; also in start-mariadb */
-#define POLL_US 200000
+constexpr int64_t POLL_US = 200'000;
 #define POLLS_PER_WARNING 300
 
 enum ls_rc ls_disk_space_await(const char *data_dir, struct ls_error *err)

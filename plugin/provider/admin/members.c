@@ -16,8 +16,8 @@
 
 /* Asks the cluster to forget or remove a node, and waits for that. */
 
-#define PATIENCE_US 5000000
-#define REPEAT_US 500000
+constexpr int64_t PATIENCE_US = 5'000'000;
+constexpr int64_t REPEAT_US = 500'000;
 
 enum membership { UNKNOWN, MISSING, MEMBER };
 
@@ -220,8 +220,8 @@ enum ls_rc ls_role_change(struct ls_provider *p, struct ls_engine *e, const char
 
 /* Checks an operator's request to move the votes, passes it on, and waits for the result. */
 
-#define WITHDRAW_US 3000000
-#define POLL_US 20000
+constexpr int64_t WITHDRAW_US = 3'000'000;
+constexpr int64_t POLL_US = 20'000;
 
 /* Waits until the deadline while the votes are elsewhere. *member: one in that site; zero: none. */
 static bool await_votes(struct ls_provider *p, const char *site, int64_t deadline_us,

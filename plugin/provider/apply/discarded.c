@@ -20,13 +20,14 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define ANSWERS_KEPT 1024
-#define ANSWER_US 30000000 /* the wait for an origin that stays a member, and is silent */
+constexpr size_t ANSWERS_KEPT = 1024;
+constexpr int64_t ANSWER_US =
+    30'000'000; /* the wait for an origin that stays a member, and is silent */
 /* A node that reads an old result hears within this time whether it was dismissed meanwhile. */
-#define DISMISSAL_US 3000000
-#define RETRY_US 5000000
-#define POLL_US 100000
-#define LIST_BYTES_MAX ((size_t)256 << 20)
+constexpr int64_t DISMISSAL_US = 3'000'000;
+constexpr int64_t RETRY_US = 5'000'000;
+constexpr int64_t POLL_US = 100'000;
+constexpr size_t LIST_BYTES_MAX = (size_t)256 << 20;
 
 /* A process's own outcome of a write-set. */
 struct answer {

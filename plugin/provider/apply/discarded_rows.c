@@ -13,8 +13,8 @@
 
 #include <stdlib.h>
 
-#define SUMMARY_BYTES ((size_t)256 << 10) /* of a fragment's events */
-#define RECORD_BYTES LS_OUTCOME_SIZE_MAX  /* no vote or clearance is larger */
+constexpr size_t SUMMARY_BYTES = (size_t)256 << 10;  /* of a fragment's events */
+constexpr size_t RECORD_BYTES = LS_OUTCOME_SIZE_MAX; /* no vote or clearance is larger */
 
 struct scan {
     struct ls_log_files files;

@@ -69,7 +69,7 @@ void ls_leftover_table_note(struct ls_piece events)
 
 /* The file's name has the id of the server's thread, and the seqno. */
 
-#define SUFFIX_SIZE 32
+constexpr size_t SUFFIX_SIZE = 32;
 
 static bool encrypts_log(struct ls_provider *p)
 {

@@ -365,7 +365,7 @@ void ls_other_engines_end(struct ls_other_engines *o)
  *
  * Any other damage is left to myisam_recover_options, because its repair can drop rows. */
 
-#define NAME_SIZE (2 * (2 * UINT8_MAX + 3))
+constexpr size_t NAME_SIZE = 2 * (2 * UINT8_MAX + 3);
 
 /* A streamed transaction can keep its lock until this applier goes on. */
 #define REPAIR "SET STATEMENT max_statement_time = 0, lock_wait_timeout = 1 FOR REPAIR LOCAL TABLE "

@@ -14,7 +14,7 @@ struct ls_provider;
 struct ls_remote;
 struct ls_trx;
 
-#define LS_TABLE_LIST_SIZE 400
+constexpr size_t LS_TABLE_LIST_SIZE = 400;
 
 /* Stamps such rows with the seqno of a snapshot during which their transaction was open, if there
  * was one. The write-set is then applied alone. Call it on the origin, for a complete write-set. */

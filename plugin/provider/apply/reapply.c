@@ -33,9 +33,9 @@
 
 /* Collects the evidence for ls_ballot_after_crash(), and acts on its answer. */
 
-#define POLL_US 100000
+constexpr int64_t POLL_US = 100'000;
 /* For the other nodes' reports. Too short a wait costs a restart, and no data. */
-#define EVIDENCE_US 5000000
+constexpr int64_t EVIDENCE_US = 5'000'000;
 
 bool ls_reapply_covers(const struct ls_provider *p, int64_t seqno)
 {

@@ -28,10 +28,10 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#define FIRST_PAUSE_US INT64_C(100000)
+constexpr int64_t FIRST_PAUSE_US = 100'000;
 #define DOUBLINGS 5 /* the server logs each failure, and dumps the write-set to a file */
-#define POLL_US 50000
-#define SHORTAGE_SIZE 320
+constexpr int64_t POLL_US = 50'000;
+constexpr size_t SHORTAGE_SIZE = 320;
 
 static thread_local struct ls_retry *current;
 

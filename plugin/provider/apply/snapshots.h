@@ -12,7 +12,7 @@
 
 struct ls_monitor;
 
-#define LS_SNAPSHOTS_KEPT 16
+constexpr size_t LS_SNAPSHOTS_KEPT = 16;
 
 /* The last times that a session has blocked all commits of this server, the oldest first. */
 struct ls_snapshots {

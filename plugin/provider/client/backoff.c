@@ -5,10 +5,10 @@
 
 #define ONE 1000 /* one transaction */
 /* The counts decay by an eighth in each such period: by half in about half a second. */
-#define DECAY_US 100000
-#define DECAY_ALL 100      /* periods after which they are zero */
-#define FEW (50 * ONE)     /* added to the total, because a few samples mean little */
-#define ALL_LOST_US 300000 /* the wait if every transaction lost */
+constexpr int64_t DECAY_US = 100'000;
+#define DECAY_ALL 100                    /* periods after which they are zero */
+#define FEW (50 * ONE)                   /* added to the total, because a few samples mean little */
+constexpr int64_t ALL_LOST_US = 300'000; /* the wait if every transaction lost */
 /* No delay until one transaction in this many fails. Below that, retries waste little, and delaying
  * them would only raise the 99th percentile of the latency. */
 #define CONTENDED_ONE_IN 20

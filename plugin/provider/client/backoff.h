@@ -10,7 +10,7 @@
 
 #include <stdint.h>
 
-#define LS_BACKOFF_MOST_US 100000
+constexpr int64_t LS_BACKOFF_MOST_US = 100'000;
 
 struct ls_backoff {
     ls_mutex lock;

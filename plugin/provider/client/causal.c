@@ -11,7 +11,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define ROUND_US 250000
+constexpr int64_t ROUND_US = 250'000;
 
 struct ls_causal_reader {
     uintptr_t address; /* a new connection there shows that the former one has ended */

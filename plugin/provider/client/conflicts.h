@@ -11,12 +11,12 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#define LS_CONFLICTS_KEPT 100
+constexpr int LS_CONFLICTS_KEPT = 100;
 #define LS_CONFLICTS_COUNTED 1024 /* tables */
 /* The hottest are shown, and the rest as "other": a status variable shows 2,048 bytes. */
 #define LS_CONFLICTS_NAMES 20
-#define LS_CONFLICTS_NAME_BYTES 1500 /* of all names together */
-#define LS_CONFLICTS_NAME_SIZE (2 * LS_IDENTIFIER_SIZE)
+constexpr size_t LS_CONFLICTS_NAME_BYTES = 1500; /* of all names together */
+constexpr size_t LS_CONFLICTS_NAME_SIZE = 2 * LS_IDENTIFIER_SIZE;
 
 enum ls_conflict_kind {
     LS_CONFLICT_BF_ABORT,

@@ -12,7 +12,7 @@
 
 #include <stdatomic.h>
 
-#define LOG_EVERY_US 10000000
+constexpr int64_t LOG_EVERY_US = 10'000'000;
 
 static _Atomic uint64_t rollbacks;
 static _Atomic int64_t next_log_us;

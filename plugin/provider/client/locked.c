@@ -12,7 +12,7 @@
 
 #include <stdio.h>
 
-#define TEXT_SIZE 256
+constexpr size_t TEXT_SIZE = 256;
 
 /* A transaction of this node has had its locks before it was sent. */
 static bool is_needed_by_next(struct ls_provider *p, int64_t seqno, int64_t *waiter)

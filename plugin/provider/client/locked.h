@@ -14,7 +14,7 @@
 
 struct ls_provider;
 
-#define LS_LOCKED_CHECK_US 200000 /* between two checks of a session that waits */
+constexpr int64_t LS_LOCKED_CHECK_US = 200'000; /* between two checks of a session that waits */
 #define LS_LOCKED_UNORDERED INT64_MAX
 
 /* Whether this thread's connection holds LOCK TABLES and is in such a deadlock with its write-set

@@ -29,8 +29,8 @@
 
 enum { DEPTH_SCHEMA = 1, DEPTH_TABLE, DEPTH_ROW };
 
-#define DIGEST_SIZE 16      /* of a row in a table without a unique index */
-#define STATEMENT_MAX 65536 /* bytes that are read of one */
+constexpr size_t DIGEST_SIZE = 16;       /* of a row in a table without a unique index */
+constexpr size_t STATEMENT_MAX = 65'536; /* bytes that are read of one */
 
 static void copy_name(char out[LS_IDENTIFIER_SIZE], struct ls_piece name)
 {

@@ -5,7 +5,8 @@
 
 #include "wsrep/os/clock.h"
 
-#define ABORT_CHECK_US 5000 /* the replay may wait for a BF-aborted waiter to roll back */
+constexpr int64_t ABORT_CHECK_US =
+    5000; /* the replay may wait for a BF-aborted waiter to roll back */
 
 void ls_replays_init(struct ls_replays *r)
 {

@@ -22,7 +22,7 @@
 
 #include <string.h>
 
-#define UNREAD_LOG_US 60000000
+constexpr int64_t UNREAD_LOG_US = 60'000'000;
 
 enum { SCHEMA = LS_KEY_SCHEMA, TABLE = LS_KEY_TABLE, ROW = LS_KEY_ROW, PARTS = LS_ROW_KEY_PARTS };
 

@@ -29,8 +29,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define FILLS_HELD_MAX 65536
-#define TEXT_SIZE 512 /* the server cuts an error there */
+constexpr size_t FILLS_HELD_MAX = 65'536;
+constexpr size_t TEXT_SIZE = 512; /* the server cuts an error there */
 
 struct reading {
     struct ls_writes *writes;

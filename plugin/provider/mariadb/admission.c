@@ -18,7 +18,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define RECORD_MAX 4096
+constexpr size_t RECORD_MAX = 4096;
 
 static enum ls_report_patching patching = LS_PATCHING_FULL;
 static unsigned asked, checked; /* the second: those whose symbols exist */

@@ -7,9 +7,9 @@
 
 #include <stdatomic.h>
 
-#define LS_COMPAT_TEXT_SIZE 4096
-#define LS_COMPAT_NOTES_SIZE 512
-#define LS_COMPAT_OMITTED_SIZE 512
+constexpr size_t LS_COMPAT_TEXT_SIZE = 4096;
+constexpr size_t LS_COMPAT_NOTES_SIZE = 512;
+constexpr size_t LS_COMPAT_OMITTED_SIZE = 512;
 
 /* All empty in a process that is no server. */
 struct ls_compat {

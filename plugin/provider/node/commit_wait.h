@@ -5,7 +5,7 @@
 
 #include "plugin/provider/node/fitness_rule.h"
 
-#define LS_COMMIT_WAIT_SIZE 128
+constexpr size_t LS_COMMIT_WAIT_SIZE = 128;
 
 struct ls_commit_wait_facts {
     uint64_t commits;          /* of all clients so far */

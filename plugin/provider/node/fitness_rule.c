@@ -1,20 +1,25 @@
 /* Evaluates the samples of the apply order; see fitness_rule.h. */
 #include "plugin/provider/node/fitness_rule.h"
 
-#define SECOND_US 1000000
-#define ASK_PEERS_US 500000    /* a head of this age is compared with the peers */
-#define CURRENT_US 1000000     /* a node that applies within this time can commit */
-#define LATE_US 3000000        /* a node whose head has arrived so long ago applies late */
-#define LINGER_US 10000000     /* a stall outlasts its clients, whom a proxy disconnects */
-#define STALL_US 5000000       /* a node is stalled if its head has stood for so long, */
-#define STALL_CAUSE_US 2000000 /* and for so long for a cause on this node */
-#define THROTTLING_US 2000000
-#define OWN_DDL_US 15000000 /* on top of other DDL's time: its client must not lose the answer */
+constexpr int64_t SECOND_US = 1'000'000;
+constexpr int64_t ASK_PEERS_US = 500'000; /* a head of this age is compared with the peers */
+constexpr int64_t CURRENT_US = 1'000'000; /* a node that applies within this time can commit */
+constexpr int64_t LATE_US = 3'000'000; /* a node whose head has arrived so long ago applies late */
+constexpr int64_t LINGER_US =
+    10'000'000;                         /* a stall outlasts its clients, whom a proxy disconnects */
+constexpr int64_t STALL_US = 5'000'000; /* a node is stalled if its head has stood for so long, */
+constexpr int64_t STALL_CAUSE_US = 2'000'000; /* and for so long for a cause on this node */
+constexpr int64_t THROTTLING_US = 2'000'000;
+constexpr int64_t OWN_DDL_US =
+    15'000'000; /* on top of other DDL's time: its client must not lose the answer */
 #define SLOWEST_BYTES_PER_MS 128 /* of an applier that works */
-#define IN_USE_US 60000000   /* after a commit, where no proxy shows that the writer has clients */
-#define OUTRUN_US 30000000   /* after two peers have finished the head, plus twice their time */
-#define CATCH_UP_US 10000000 /* the least time to catch up after work that excuses a lag */
-#define REPAY_EVERY 4        /* a backlog must shrink by one for so many applied write-sets */
+constexpr int64_t IN_USE_US =
+    60'000'000; /* after a commit, where no proxy shows that the writer has clients */
+constexpr int64_t OUTRUN_US =
+    30'000'000; /* after two peers have finished the head, plus twice their time */
+constexpr int64_t CATCH_UP_US =
+    10'000'000;       /* the least time to catch up after work that excuses a lag */
+#define REPAY_EVERY 4 /* a backlog must shrink by one for so many applied write-sets */
 
 /* What the decisions share. */
 struct facts {

@@ -16,10 +16,10 @@
 
 #include <stdint.h>
 
-#define LS_FITNESS_SAMPLE_US 50000
-#define LS_FITNESS_STUCK_US 800000
-#define LS_FITNESS_BIG_MAX 64       /* so many big write-sets in the queue are an overload */
-#define LS_FITNESS_LIMIT_MAX_S 3600 /* the maximum of fc.time_limit in the option table */
+constexpr int64_t LS_FITNESS_SAMPLE_US = 50'000;
+constexpr int64_t LS_FITNESS_STUCK_US = 800'000;
+constexpr size_t LS_FITNESS_BIG_MAX = 64; /* so many big write-sets in the queue are an overload */
+#define LS_FITNESS_LIMIT_MAX_S 3600       /* the maximum of fc.time_limit in the option table */
 #define LS_FITNESS_SECONDS (LS_FITNESS_LIMIT_MAX_S + LS_MAX_MEMBERS + 1)
 
 /* What is known of the head. All false until it has stood for a sample. */

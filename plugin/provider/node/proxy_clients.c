@@ -15,18 +15,19 @@
 #include <string.h>
 
 #define PROXIES 16
-#define ADDRESS_SIZE 48
-#define DIRECT_PORTS 200   /* as many fit into a status variable */
-#define FORGET_US 10000000 /* a proxy that has not checked for so long is none */
-#define SETTLE_US 7000000  /* a former writer's grace, and a proxy's checks after it */
+constexpr size_t ADDRESS_SIZE = 48;
+#define DIRECT_PORTS 200                  /* as many fit into a status variable */
+constexpr int64_t FORGET_US = 10'000'000; /* a proxy that has not checked for so long is none */
+constexpr int64_t SETTLE_US =
+    7'000'000; /* a former writer's grace, and a proxy's checks after it */
 /* Until then a proxy may not know of the move, and a client that connects for one request leaves.
  */
-#define LEAVE_US 1500000
+constexpr int64_t LEAVE_US = 1'500'000;
 /* A split is a series of commits that spans SERIES_US, with no gap above GAP_US. It is over when
  * there has been none for QUIET_US. */
-#define SERIES_US 3000000
-#define GAP_US 60000000
-#define QUIET_US 10000000
+constexpr int64_t SERIES_US = 3'000'000;
+constexpr int64_t GAP_US = 60'000'000;
+constexpr int64_t QUIET_US = 10'000'000;
 
 struct proxy {
     char address[ADDRESS_SIZE];

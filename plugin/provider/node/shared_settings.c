@@ -22,14 +22,14 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define POLL_US 500000
-#define FIRST_POLL_US 50000
-#define HOLD_US 10000000
-#define HALT_US 5000000
+constexpr int64_t POLL_US = 500'000;
+constexpr int64_t FIRST_POLL_US = 50'000;
+constexpr int64_t HOLD_US = 10'000'000;
+constexpr int64_t HALT_US = 5'000'000;
 #define ATTEMPTS 4 /* a server that has only just started refuses some variables */
-#define LINE_SIZE 2200
-#define REASON_SIZE 120
-#define WAITING_MAX 1800 /* bytes; SHOW STATUS cuts a longer value */
+constexpr size_t LINE_SIZE = 2200;
+constexpr size_t REASON_SIZE = 120;
+constexpr size_t WAITING_MAX = 1800; /* bytes; SHOW STATUS cuts a longer value */
 
 static ls_mutex lock = LS_MUTEX_STATIC;
 static ls_cond changed;
@@ -250,7 +250,7 @@ static json_t *take_new(struct round *r, const char *name, const json_t *row, js
                 name, err.text);
     }
     r->is_unfinished = r->is_unfinished || !is_final;
-    snprintf(reason, sizeof(reason), "%.*s", REASON_SIZE - 1, err.text);
+    snprintf(reason, sizeof(reason), "%.*s", (int)REASON_SIZE - 1, err.text);
     json_t *text = ok ? json_null() : json_string(reason);
     return json_pack("{s:I, s:I, s:b, s:o}", "stamp", number_of(row, "stamp"), "attempts", attempts,
                      "is_final", is_final, "reason", text != NULL ? text : json_string("refused"));

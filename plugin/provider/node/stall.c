@@ -13,8 +13,8 @@
 #include <stdio.h>
 #include <string.h>
 
-#define SAMPLE_US 250000
-#define LOG_AGAIN_US 60000000
+constexpr int64_t SAMPLE_US = 250'000;
+constexpr int64_t LOG_AGAIN_US = 60'000'000;
 
 struct wait {
     int64_t now_us, seqno;
@@ -37,9 +37,9 @@ struct watch {
 
 /* Notes the start and the end of long DDL in the log, the timeline and lockstep_long_ddl. */
 
-#define LONG_DDL_US 3000000
+constexpr int64_t LONG_DDL_US = 3'000'000;
 
-#define WHAT_SIZE (4 * LS_SUMMARY_SIZE)
+constexpr size_t WHAT_SIZE = 4 * LS_SUMMARY_SIZE;
 
 static bool read_statement(struct ls_provider *p, int64_t seqno, struct ls_long_ddl *d)
 {
@@ -89,8 +89,8 @@ static void report_begin(struct ls_provider *p, const struct ls_long_ddl *d, uns
     }
     ls_info("Long DDL: %s has been running for %d s. Commits to all tables wait until it "
             "ends%s%s. %s",
-            describe_ddl(d, what), LONG_DDL_US / 1000000, d->reason[0] != '\0' ? ", because " : "",
-            d->reason, advice);
+            describe_ddl(d, what), (int)(LONG_DDL_US / 1000000),
+            d->reason[0] != '\0' ? ", because " : "", d->reason, advice);
     ls_timeline_add(&p->timeline, "ddl", LS_TIMELINE_WARNING, "%s is holding all commits. %s", what,
                     advice);
 }

@@ -8,8 +8,8 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#define LS_TIMELINE_KEPT 50
-#define LS_TIMELINE_TEXT_SIZE 320
+constexpr int LS_TIMELINE_KEPT = 50;
+constexpr size_t LS_TIMELINE_TEXT_SIZE = 320;
 
 enum ls_timeline_level { LS_TIMELINE_INFO, LS_TIMELINE_WARNING };
 

@@ -9,7 +9,7 @@
 #include "gcomm/core/config.h"
 #include "plugin/records/vote.h"
 
-#define LS_VOTE_LATE_US 3000000 /* the wait for a node that donates or catches up */
+constexpr int64_t LS_VOTE_LATE_US = 3'000'000; /* the wait for a node that donates or catches up */
 /* Votes on one write-set. All zero: none yet. */
 struct ls_ballot {
     int64_t seqno;

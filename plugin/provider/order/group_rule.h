@@ -10,8 +10,8 @@
 #include <stdint.h>
 
 #define LS_GROUP_SEQNOS 64
-#define LS_GROUP_MEMBER_BYTES (16u << 10)
-#define LS_GROUP_BYTES (128u << 10) /* a group that has reached this takes no more */
+constexpr size_t LS_GROUP_MEMBER_BYTES = 16u << 10;
+constexpr size_t LS_GROUP_BYTES = 128u << 10; /* a group that has reached this takes no more */
 
 /* All zero describes a server of which nothing is known. */
 struct ls_group_server {

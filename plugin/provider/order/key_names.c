@@ -4,8 +4,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define FIRST_BYTES 512
-#define KEEP_BYTES 8192
+constexpr size_t FIRST_BYTES = 512;
+constexpr size_t KEEP_BYTES = 8192;
 
 /* Followed by the schema and the table, or by the row alone. Not aligned in the buffer. */
 struct record {

@@ -9,7 +9,7 @@
 #include <stdint.h>
 
 /* Beyond this only the tables are noted, and beyond twice this nothing. */
-#define LS_KEY_NAMES_ROW_BYTES ((size_t)1 << 20)
+constexpr size_t LS_KEY_NAMES_ROW_BYTES = (size_t)1 << 20;
 
 /* All zero: empty. */
 struct ls_key_names {

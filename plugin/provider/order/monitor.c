@@ -10,7 +10,7 @@
 #define RING_BITS_MIN 4096u
 /* More numbers than this between the lowest open one and the highest passed one can only be a bug:
  * the submissions and appliers that could be open are counted in thousands. */
-#define RING_BITS_MAX (UINT64_C(1) << 34)
+constexpr uint64_t RING_BITS_MAX = UINT64_C(1) << 34;
 
 static struct ls_monitor_slot *slot_of(struct ls_monitor *o, int64_t number)
 {

@@ -13,7 +13,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define BLOCK_BYTES 16384
+constexpr size_t BLOCK_BYTES = 16'384;
 #define BLOCK_RECORDS (BLOCK_BYTES / sizeof(struct record) - 1)
 #define FILE_NAME "the file of the receive queue"
 

@@ -16,13 +16,13 @@
  * its turn in the commit order. So a busy applier takes the next ones too, unless they exceed these
  * limits. */
 #define ALONE_ITEMS 12u /* a good deal less than gcs.fc_limit */
-#define ALONE_US 500
+constexpr int64_t ALONE_US = 500;
 /* On a node that is short of CPU, every item is soon that old. Appliers on more than half of the
  * CPUs then only hand the commit order to each other, so the limits for them are these. */
 #define SAVING_ITEMS 64u
-#define SAVING_US 20000
+constexpr int64_t SAVING_US = 20'000;
 /* Appliers that wait for the disk do gain from each other. */
-#define DISK_SHARE_MAX (LS_QUEUE_SHARE_WHOLE / 8)
+constexpr uint64_t DISK_SHARE_MAX = LS_QUEUE_SHARE_WHOLE / 8;
 #define DISK_SHARE_ITEMS 32u /* the last so many weigh most */
 
 struct ls_item_block {

@@ -10,7 +10,7 @@
 
 #include <stddef.h>
 
-#define FRAGMENT_STALLED_US 10000000
+constexpr int64_t FRAGMENT_STALLED_US = 10'000'000;
 
 static thread_local struct ls_runner *this_applier;
 static thread_local int64_t group_first, group_last;

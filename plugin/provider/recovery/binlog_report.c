@@ -18,7 +18,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define REASON_SIZE 512
+constexpr size_t REASON_SIZE = 512;
 
 static ls_mutex saving = LS_MUTEX_STATIC; /* guards these two */
 static char path[PATH_MAX];
@@ -103,7 +103,7 @@ void ls_binlog_report_get(char out[LS_BINLOG_REPORT_SIZE])
  * Only a commit with an Xid shows its seqno in the files. So the mark follows an idle node, whose
  * last seqno may be that of a view or of DDL. */
 
-#define PERIOD_US 5000000 /* at least, between two syncs of an idle node */
+constexpr int64_t PERIOD_US = 5'000'000; /* at least, between two syncs of an idle node */
 
 enum mode { UNDECIDED, SYNCED, UNSYNCED };
 

@@ -3,9 +3,10 @@
 #ifndef LS_PROVIDER_RECOVERY_BINLOG_REPORT_H
 #define LS_PROVIDER_RECOVERY_BINLOG_REPORT_H
 
+#include <stddef.h>
 #include <stdint.h>
 
-#define LS_BINLOG_REPORT_SIZE 1024
+constexpr size_t LS_BINLOG_REPORT_SIZE = 1024;
 
 /* Reads the report of an earlier process. dir: that of grastate.dat. */
 void ls_binlog_report_open(const char *dir);

@@ -17,9 +17,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define FILE_MAX ((size_t)1 << 24)
-#define LINE_SIZE 22
-#define POLL_US 200000
+constexpr size_t FILE_MAX = (size_t)1 << 24;
+constexpr size_t LINE_SIZE = 22;
+constexpr int64_t POLL_US = 200'000;
 
 struct list {
     uint64_t *ids;

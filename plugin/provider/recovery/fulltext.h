@@ -3,9 +3,10 @@
 #ifndef LS_PROVIDER_RECOVERY_FULLTEXT_H
 #define LS_PROVIDER_RECOVERY_FULLTEXT_H
 
+#include <stddef.h>
 #include <stdint.h>
 
-#define LS_FULLTEXT_REPAIR_SIZE 1024
+constexpr size_t LS_FULLTEXT_REPAIR_SIZE = 1024;
 
 /* Prepares the indexes (mariadb/server/schema/fulltext.h), reads the saved list, and watches its
  * tables. Call it once, when the storage engines are up. `dir` is that of grastate.dat. */

@@ -30,7 +30,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define POLL_US 60000000
+constexpr int64_t POLL_US = 60'000'000;
 #define RUN_ITEMS (LS_FEED_OVERLAP_MAX / 4) /* so that several groups can be in flight */
 
 struct turn {

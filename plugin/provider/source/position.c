@@ -22,8 +22,8 @@
 /* The certification index takes a key for a hash. These two are inverse modulo 2^64. */
 #define SCATTER UINT64_C(0x9e3779b97f4a7c15)
 #define GATHER UINT64_C(0xf1de83e19937733d)
-#define REFUSAL_SIZE 256
-#define REFUSAL_PAUSE_US 1000000 /* wsrep_restart_slave tries again at once */
+constexpr size_t REFUSAL_SIZE = 256;
+constexpr int64_t REFUSAL_PAUSE_US = 1'000'000; /* wsrep_restart_slave tries again at once */
 
 #define GTID_FORMAT "%u-%u-%llu"
 #define GTID_PARTS(g) (g).domain, (g).server, (g).number

@@ -13,7 +13,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define POLL_US 10000
+constexpr int64_t POLL_US = 10'000;
 #define POLLS_BETWEEN_QUERIES 100
 #define CORRECTION_ATTEMPTS 5
 

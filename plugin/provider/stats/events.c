@@ -148,7 +148,7 @@ json_t *ls_event_discarded(struct ls_provider *p, size_t *count)
 
 /* A ring of fixed size, because a line may report that memory is short. */
 
-#define TEXT_SIZE 1000
+constexpr size_t TEXT_SIZE = 1000;
 
 struct line {
     int64_t time_ms;

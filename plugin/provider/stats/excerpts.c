@@ -15,9 +15,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define SAMPLE_US 500000
-#define CURRENT_US 3000000 /* an older excerpt is neither sent nor shown */
-#define ROWS_BYTES 16384   /* of all rows: a quarter of the health endpoint's sample */
+constexpr int64_t SAMPLE_US = 500'000;
+constexpr int64_t CURRENT_US = 3'000'000; /* an older excerpt is neither sent nor shown */
+constexpr size_t ROWS_BYTES = 16'384; /* of all rows: a quarter of the health endpoint's sample */
 
 struct excerpt {
     struct ls_uuid id;

@@ -29,8 +29,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define SAMPLING_US 500000
-#define SAMPLE_US 2000
+constexpr int64_t SAMPLING_US = 500'000;
+constexpr int64_t SAMPLE_US = 2000;
 
 /* The server loads one provider at a time. */
 static ls_mutex gate = LS_MUTEX_STATIC;
@@ -43,7 +43,7 @@ static _Atomic uint16_t health_port;
  * each transaction's state shows the step (order/trx.h). */
 
 #define COMMIT_STEPS 5
-#define COMMITTERS_MAX 150 /* as many ids fit into a row */
+constexpr size_t COMMITTERS_MAX = 150; /* as many ids fit into a row */
 
 /* All zero: no sample yet. */
 struct commit_steps {
@@ -181,9 +181,9 @@ static void add_conflicts(struct ls_provider *p, bool with_keys, struct ls_statu
 
 /* Lists who waits for whose metadata lock. */
 
-#define HOLDERS_MAX 8   /* for one waiter; the server has the oldest first */
-#define WAITERS_MAX 100 /* in one row */
-#define TABLE_SIZE 400
+constexpr size_t HOLDERS_MAX = 8;   /* for one waiter; the server has the oldest first */
+constexpr size_t WAITERS_MAX = 100; /* in one row */
+constexpr size_t TABLE_SIZE = 400;
 
 static json_t *add_row(json_t *list, const char *kind, unsigned long holder, const char *table)
 {

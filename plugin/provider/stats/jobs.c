@@ -18,13 +18,13 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define JOBS_MAX 16
+constexpr int JOBS_MAX = 16;
 #define DIFFERENCES "differences" /* plugin/ctl/compare/known_differences.h */
-#define NAME_SIZE 25
+constexpr size_t NAME_SIZE = 25;
 #define NAME_LETTERS "abcdefghijklmnopqrstuvwxyz_"
-#define VERSION_MAX (INT64_C(1) << 53) /* JavaScript's integers */
-#define SAVE_US 30000000
-#define WAIT_US 1000000
+constexpr int64_t VERSION_MAX = INT64_C(1) << 53; /* JavaScript's integers */
+constexpr int64_t SAVE_US = 30'000'000;
+constexpr int64_t WAIT_US = 1'000'000;
 #define DUMP (JSON_COMPACT | JSON_ENSURE_ASCII)
 
 struct job {

@@ -16,8 +16,9 @@
 #include <string.h>
 #include <strings.h>
 
-#define SILENT_US 3000000  /* members exchange a PING every second */
-#define OVERDUE_US 2000000 /* after a report: the replica may have applied nothing since */
+constexpr int64_t SILENT_US = 3'000'000; /* members exchange a PING every second */
+constexpr int64_t OVERDUE_US =
+    2'000'000; /* after a report: the replica may have applied nothing since */
 
 struct ls_members *ls_members_read(struct ls_provider *p)
 {

@@ -5,8 +5,8 @@
 
 #include <stdatomic.h>
 
-#define GAP_US 3000000 /* a longer one ends a series */
-#define SERIES_US 900000
+constexpr int64_t GAP_US = 3'000'000; /* a longer one ends a series */
+constexpr int64_t SERIES_US = 900'000;
 
 /* The server loads one provider at a time. */
 static _Atomic int64_t first_us, last_us;

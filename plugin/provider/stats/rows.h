@@ -6,7 +6,7 @@
 #include <jansson.h>
 #include <stdint.h>
 
-#define LS_ROW_BYTES_MAX 2000
+constexpr size_t LS_ROW_BYTES_MAX = 2000;
 
 struct ls_status_rows {
     void (*fn)(void *ctx, const char *name, const char *value);

@@ -30,9 +30,9 @@
 #include <string.h>
 
 #define CHECK_MS 1000
-#define SEND_US 1000000
-#define RETRY_US 10000
-#define SLOW_START_US 900000 /* a quicker start needs no health endpoint */
+constexpr int64_t SEND_US = 1'000'000;
+constexpr int64_t RETRY_US = 10'000;
+constexpr int64_t SLOW_START_US = 900'000; /* a quicker start needs no health endpoint */
 
 struct server {
     void (*write)(FILE *out); /* NULL: the socket for jobs */

@@ -18,7 +18,7 @@
 #include <string.h>
 
 #define FILE_NAME "lockstep-failed-donor.log"
-#define FILE_MAX 256
+constexpr size_t FILE_MAX = 256;
 
 static const char *path_of(const struct ls_provider *p, char out[PATH_MAX])
 {

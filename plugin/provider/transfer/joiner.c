@@ -34,11 +34,12 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define RETRY_US 1000000
+constexpr int64_t RETRY_US = 1'000'000;
 #define PROGRESS_EVERY 10 /* retries per line in the log */
-#define FORMER_DONOR_US 125000000
-#define POLL_US 50000
-#define DISCONNECT_US 2000000 /* from the interrupted sst_received to the disconnect */
+constexpr int64_t FORMER_DONOR_US = 125'000'000;
+constexpr int64_t POLL_US = 50'000;
+constexpr int64_t DISCONNECT_US =
+    2'000'000; /* from the interrupted sst_received to the disconnect */
 #define ONLY_MISMATCHED                                                                            \
     "every available donor has a DDL mismatch. Start another node, or repair a donor and set "     \
     "ddl.dismiss there"

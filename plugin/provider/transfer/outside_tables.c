@@ -24,7 +24,7 @@
 #define REFUSED_FOR_ARIA (-EMLINK)
 #define REFUSED_AS_MISPLACED (-ENOLINK)
 #define REFUSED_AS_DROPPED (-ESTALE)
-#define NAMES_SIZE 560 /* the longest name fits */
+constexpr size_t NAMES_SIZE = 560; /* the longest name fits */
 #define IN_THE_WAY                                                                                 \
     "Files outside the data directory are in the way of the SST, see above. If they are left "     \
     "from this node's former data or a failed SST, move them away. If another server uses them, "  \

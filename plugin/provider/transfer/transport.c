@@ -17,8 +17,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define PEER_WAIT_US 5000000 /* for a joiner that has reached only other members so far */
-#define POLL_US 200000
+constexpr int64_t PEER_WAIT_US =
+    5'000'000; /* for a joiner that has reached only other members so far */
+constexpr int64_t POLL_US = 200'000;
 
 /* ---- the replication engine's thread ---- */
 

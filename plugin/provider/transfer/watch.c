@@ -16,9 +16,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define MEASURE_US 1000000
+constexpr int64_t MEASURE_US = 1'000'000;
 #define MEASURE_SHARE 20 /* with very many files, measuring takes at most 1/20 of the time */
-#define BYTES_MAX ((uint64_t)1 << 62) /* JSON's integers are signed */
+constexpr uint64_t BYTES_MAX = (uint64_t)1 << 62; /* JSON's integers are signed */
 
 /* `lock` is held. */
 static void set_peer(struct ls_provider *p, const char *method, const struct ls_uuid *peer)

@@ -76,7 +76,7 @@ void ls_event_mutex_drain(void)
 /* ---- the binary log ---- */
 
 #define TABLE "mysql." LS_EVENT_TABLE
-#define RECORD_BYTES_MAX 8192
+constexpr size_t RECORD_BYTES_MAX = 8192;
 
 static bool is_text(struct ls_piece piece, const char *text)
 {

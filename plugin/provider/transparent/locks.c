@@ -8,7 +8,7 @@
 
 #include <stdlib.h>
 
-#define KILL_AGAIN_US 20000
+constexpr int64_t KILL_AGAIN_US = 20'000;
 
 static void wake(void *ctx, uint64_t connection)
 {

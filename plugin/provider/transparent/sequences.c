@@ -8,7 +8,7 @@
 
 #include <stdlib.h>
 
-#define SLOTS_KEPT 16384 /* beyond this, idle sequences lose their ranges */
+constexpr size_t SLOTS_KEPT = 16'384; /* beyond this, idle sequences lose their ranges */
 
 struct ls_sequences *ls_sequences_create(void)
 {

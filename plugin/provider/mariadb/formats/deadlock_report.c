@@ -17,7 +17,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#define DIGITS_MAX 18
+constexpr size_t DIGITS_MAX = 18;
 
 /* It is empty if what was searched for is missing. */
 struct span {

@@ -8,7 +8,7 @@
 
 #include <stdint.h>
 
-#define LS_ACCOUNT_SIZE 160
+constexpr size_t LS_ACCOUNT_SIZE = 160;
 
 /* What is unknown is empty, or 0. */
 struct ls_party {

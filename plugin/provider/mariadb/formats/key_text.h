@@ -12,7 +12,7 @@
 
 #include "wsrep/base/hash.h"
 
-#define LS_KEY_TEXT_SIZE 200 /* a longer text is cut, and ends with "..." */
+constexpr size_t LS_KEY_TEXT_SIZE = 200; /* a longer text is cut, and ends with "..." */
 
 /* SQL literals: "42", or "(42, 'ABC')". What cannot be decoded is "0x" and hex: a column, or the
  * whole key, as it is with a NULL index. The result is printable UTF-8. key: without the byte that

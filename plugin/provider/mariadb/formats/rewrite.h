@@ -45,7 +45,7 @@ struct ls_rewrite_variables {
 void *ls_rewrite_variables(const void *events, size_t size, const struct ls_rewrite_variables *v,
                            size_t *copy_size);
 
-#define LS_REWRITE_SETTINGS_MAX 32768
+constexpr size_t LS_REWRITE_SETTINGS_MAX = 32'768;
 
 /* Gives the statement a record of settings (settings.h) in place of its own. An empty one only
  * removes that. Add it after all other variables. */

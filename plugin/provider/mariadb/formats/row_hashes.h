@@ -10,7 +10,7 @@
 
 #include <stdint.h>
 
-#define LS_ROW_HASH_SIZE 8
+constexpr size_t LS_ROW_HASH_SIZE = 8;
 
 /* `table` is its database and its name. */
 struct ls_row_hash_visitor {

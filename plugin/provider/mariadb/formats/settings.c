@@ -8,7 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define PATTERN_SIZE 64
+constexpr size_t PATTERN_SIZE = 64;
 
 static const char need_not_travel[] =
     /* The query event has them, or the write-set's flags. */

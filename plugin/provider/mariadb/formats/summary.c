@@ -10,10 +10,10 @@
 #include <string.h>
 #include <zlib.h>
 
-#define MAPS_MAX 64 /* a statement joins at most 61 tables */
-#define CHANGES_MAX 64
+constexpr size_t MAPS_MAX = 64; /* a statement joins at most 61 tables */
+constexpr size_t CHANGES_MAX = 64;
 #define CHANGES_SHOWN 3
-#define EVENTS_MAX 200000 /* 1.6 GB of full row events */
+constexpr size_t EVENTS_MAX = 200'000; /* 1.6 GB of full row events */
 
 struct table {
     uint64_t id;

@@ -9,7 +9,7 @@
 struct ls_query;
 struct ls_query_session;
 
-#define LS_SUMMARY_SIZE 160
+constexpr size_t LS_SUMMARY_SIZE = 160;
 
 /* "ALTER TABLE shop.orders", or the row changes with the largest first: "DELETE on shop.orders,
  * INSERT on shop.log". The result has only keywords and names of schema objects, never an account,

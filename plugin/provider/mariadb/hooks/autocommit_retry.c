@@ -32,9 +32,9 @@
  *
  * Looks up each name once, in the session's temporary tables and in the data directory. */
 
-#define TEXT_MAX ((size_t)16 << 20)
-#define FILE_MAX ((size_t)1 << 20)
-#define NAMES_MAX 1024
+constexpr size_t TEXT_MAX = (size_t)16 << 20;
+constexpr size_t FILE_MAX = (size_t)1 << 20;
+constexpr size_t NAMES_MAX = 1024;
 
 /* The names that were met, in their order. Those of a table's triggers are added when it is read.
  */

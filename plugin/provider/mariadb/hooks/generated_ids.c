@@ -25,7 +25,7 @@
 
 /* An index's key begins with a lower byte, and a row's digest is longer. */
 #define KEY_PREFIX 0xff
-#define KEY_SIZE (1 + sizeof(uint64_t))
+constexpr size_t KEY_SIZE = 1 + sizeof(uint64_t);
 
 static size_t fields_at;
 static atomic_bool is_hooked;

@@ -16,8 +16,9 @@
 #include <stdatomic.h>
 #include <string.h>
 
-#define NOTE_AGAIN_US 100000 /* an applier notes the rows of one table no more often */
-#define OFFSET_BITS_MAX 16
+constexpr int64_t NOTE_AGAIN_US =
+    100'000; /* an applier notes the rows of one table no more often */
+constexpr size_t OFFSET_BITS_MAX = 16;
 
 static ls_mutex lock = LS_MUTEX_STATIC; /* no other lock is taken inside it */
 static struct ls_id_sharing sharing;

@@ -25,7 +25,7 @@
 #include <stdatomic.h>
 #include <string.h>
 
-#define CLASSES_MAX 256 /* a plugin that is installed again can add one */
+constexpr size_t CLASSES_MAX = 256; /* a plugin that is installed again can add one */
 
 /* What the handlers with this virtual table did before. */
 struct usual {

@@ -29,7 +29,7 @@
  * SEQUENCE inside a TOI, and no CREATE TABLE, which shares its code with CREATE SEQUENCE. */
 
 #define REFUSAL "CACHE without INCREMENT BY 0"
-#define NAME_SIZE 256
+constexpr size_t NAME_SIZE = 256;
 
 static ls_server_execute *usual_create, *usual_alter;
 

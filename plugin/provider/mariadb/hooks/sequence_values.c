@@ -20,7 +20,7 @@
 
 #include <stdatomic.h>
 
-#define STEP_POLL_US 1000
+constexpr int64_t STEP_POLL_US = 1000;
 #define INTERNAL_ERROR "122"
 
 static ls_sequence_function *usual_next, *usual_set;

@@ -15,7 +15,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#define ENGINE_NAME_SIZE 65
+constexpr size_t ENGINE_NAME_SIZE = 65;
 #define ADVICE                                                                                     \
     "Repeat the command with LOCKSTEP_SERVER_PATCHES=yes in its environment, which patches only "  \
     "the temporary server"

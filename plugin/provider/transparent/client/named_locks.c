@@ -12,11 +12,11 @@
 #include "wsrep/base/text.h"
 #include "wsrep/os/clock.h"
 
-#define KILL_CHECK_US 20000
-#define DEADLOCK_CHECK_US 100000
-#define CLIENT_CHECK_US 1000000
-#define PAUSED_RELEASE_US 1000000
-#define SECOND_TRY_US 2000 /* after the first one began */
+constexpr int64_t KILL_CHECK_US = 20'000;
+constexpr int64_t DEADLOCK_CHECK_US = 100'000;
+constexpr int64_t CLIENT_CHECK_US = 1'000'000;
+constexpr int64_t PAUSED_RELEASE_US = 1'000'000;
+constexpr int64_t SECOND_TRY_US = 2000; /* after the first one began */
 /* A holder on another node is shown with an id in this range. Its own could name a connection of
  * this node, in KILL or beside CONNECTION_ID(). The result still fits into an INT. */
 #define REMOTE_ID_BASE 2000000000UL

@@ -13,10 +13,10 @@
 
 #include <string.h>
 
-#define KILL_CHECK_US 5000
-#define APPLY_WAIT_US 1000000
-#define FLOW_WAIT_US 1000000
-#define PAYLOAD_MAX 1024
+constexpr int64_t KILL_CHECK_US = 5000;
+constexpr int64_t APPLY_WAIT_US = 1'000'000;
+constexpr int64_t FLOW_WAIT_US = 1'000'000;
+constexpr size_t PAYLOAD_MAX = 1024;
 #define FIRST_ID (UINT64_C(1) << 62) /* above the ids of the server's transactions */
 
 /* Waits briefly for a change of the slot, with the lock held. Returns false if the session is

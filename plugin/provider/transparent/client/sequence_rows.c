@@ -18,8 +18,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define POLL_US 2000
-#define RETRY_US 100000
+constexpr int64_t POLL_US = 2000;
+constexpr int64_t RETRY_US = 100'000;
 #define LIST                                                                                       \
     "SELECT TABLE_SCHEMA, TABLE_NAME FROM information_schema.TABLES"                               \
     " WHERE TABLE_TYPE = 'SEQUENCE' AND ENGINE = 'InnoDB'"
@@ -27,7 +27,7 @@
 #define FLUSH "FLUSH LOCAL TABLES "
 #define PROBE "SELECT 1 FROM "
 #define PROBE_END " LIMIT 0" /* to read its row would wait for the caller */
-#define PROBES_MAX 500
+constexpr int PROBES_MAX = 500;
 
 struct flush {
     struct flush *next;

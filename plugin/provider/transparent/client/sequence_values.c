@@ -18,10 +18,10 @@
 
 #include <stdio.h>
 
-#define KILL_CHECK_US 5000
-#define MEMBERS_WAIT_US 20000000
-#define FAILURES_MAX 3 /* of certification, which DDL on the sequence causes */
-#define LOSSES_MAX 64
+constexpr int64_t KILL_CHECK_US = 5000;
+constexpr int64_t MEMBERS_WAIT_US = 20'000'000;
+constexpr size_t FAILURES_MAX = 3; /* of certification, which DDL on the sequence causes */
+constexpr size_t LOSSES_MAX = 64;
 
 struct draw {
     struct ls_sequence_use use;

@@ -13,7 +13,7 @@
 
 #include <stdio.h>
 
-#define TEXT_SIZE 512 /* the server cuts an error there */
+constexpr size_t TEXT_SIZE = 512; /* the server cuts an error there */
 
 static const char sequence_refusal[] =
     "Refused, and this transaction cannot commit. This node's server lacks a patch to reserve the "

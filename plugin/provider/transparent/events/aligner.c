@@ -20,11 +20,12 @@
 
 #include <stdlib.h>
 
-#define POLL_US 100000
-#define IDLE_POLL_US 500000
-#define ROUND_US 3000000
-#define RETRY_US 1000000
-#define DISABLE_US 10000000 /* for the origin of a DISABLE to put it into the table */
+constexpr int64_t POLL_US = 100'000;
+constexpr int64_t IDLE_POLL_US = 500'000;
+constexpr int64_t ROUND_US = 3'000'000;
+constexpr int64_t RETRY_US = 1'000'000;
+constexpr int64_t DISABLE_US =
+    10'000'000; /* for the origin of a DISABLE to put it into the table */
 
 static ls_mutex lock = LS_MUTEX_STATIC;
 static ls_cond stopped;

@@ -20,7 +20,7 @@
 #include <stdlib.h>
 
 #define ATTEMPTS 10 /* any DDL on accounts or events aborts a claim */
-#define USERS_POLL_US 1000
+constexpr int64_t USERS_POLL_US = 1000;
 
 static struct ls_provider *_Atomic served;
 static atomic_uint users;

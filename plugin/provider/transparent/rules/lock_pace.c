@@ -1,7 +1,7 @@
 /* See lock_pace.h. */
 #include "plugin/provider/transparent/rules/lock_pace.h"
 
-#define DOUBLINGS_MAX 10
+constexpr int DOUBLINGS_MAX = 10;
 
 enum progress { UNKNOWN, KEEPS_UP, LAGS };
 

@@ -10,9 +10,9 @@
 #include <stdint.h>
 
 /* A node lags if it takes longer than this to apply what it has been delivered. */
-#define LS_LOCK_LAG_US 500000
+constexpr int64_t LS_LOCK_LAG_US = 500'000;
 /* How long a session first waits for the entry of its request. */
-#define LS_LOCK_ANSWER_US 1000000
+constexpr int64_t LS_LOCK_ANSWER_US = 1'000'000;
 
 enum ls_lock_stage {
     LS_LOCK_STAGE_OUTSIDE,    /* the session has no request */

@@ -8,7 +8,7 @@
 
 #include "plugin/records/lock.h"
 
-#define LS_LOCK_BIDS_MAX 65536 /* part of the cluster format */
+constexpr int LS_LOCK_BIDS_MAX = 65'536; /* part of the cluster format */
 #define LS_LOCK_BUCKETS 1024
 
 enum [[nodiscard]] ls_lock_result {

@@ -2,7 +2,7 @@
 #include "plugin/provider/transparent/rules/ranges.h"
 
 #define SIGN (UINT64_C(1) << 63)
-#define DOUBLINGS_MAX 16
+constexpr int DOUBLINGS_MAX = 16;
 /* One node must not cache a short sequence whole: the other nodes would find it used up. */
 #define SHARES 64
 /* With INCREMENT BY 0, a server that opens the sequence rounds its next value up from the row's

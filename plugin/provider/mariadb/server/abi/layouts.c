@@ -16,7 +16,7 @@
 #include <string.h>
 
 #define SAMPLE "#lockstep-layouts"
-#define WAIT_US 1000
+constexpr int64_t WAIT_US = 1000;
 #define SPARE_WORDS 8
 
 /* An Internal_error_handler, with space for fields that the server might have added. */

@@ -26,9 +26,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define READ_US 200000
+constexpr int64_t READ_US = 200'000;
 #define READINGS_FOR_REPLICAS 5
-#define METHOD_SIZE 256
+constexpr size_t METHOD_SIZE = 256;
 #define NO_DOMAIN (-1)
 
 enum column {

@@ -10,7 +10,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#define COUNTER_OFFSET_MAX 65536 /* in a session's status; an address is larger */
+constexpr size_t COUNTER_OFFSET_MAX = 65'536; /* in a session's status; an address is larger */
 
 struct entry {
     unsigned set;

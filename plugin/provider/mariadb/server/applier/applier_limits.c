@@ -22,8 +22,8 @@
 #define A_DAY 86400
 #define GIB (1UL << 30) /* the most that max_allowed_packet takes */
 #define TIB (1UL << 40)
-#define SORT_SIZE (2UL << 20) /* the default, which holds the widest keys */
-#define SET_SIZE 215          /* with the event's head, at most LS_EVENT_MADE_MAX */
+constexpr size_t SORT_SIZE = 2UL << 20; /* the default, which holds the widest keys */
+constexpr size_t SET_SIZE = 215;        /* with the event's head, at most LS_EVENT_MADE_MAX */
 
 /* The variables of a session that can refuse a statement, and do nothing else. All are as wide as a
  * long. Those that shape a result are in session/shared_limits.c, and a query event has sql_mode

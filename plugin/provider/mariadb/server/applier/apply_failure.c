@@ -14,7 +14,7 @@
 #include <stddef.h>
 #include <string.h>
 
-#define ERRORS_KEPT 4 /* further ones follow from these */
+constexpr size_t ERRORS_KEPT = 4; /* further ones follow from these */
 #define BAD_ADDRESS "(Errcode: 14 "
 #define UNNAMED_FILE "'UNKNOWN'" /* the server keeps no name for a high descriptor */
 

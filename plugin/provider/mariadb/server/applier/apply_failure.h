@@ -9,7 +9,7 @@
 #include <stdatomic.h>
 #include <stddef.h>
 
-#define LS_RAISED_MESSAGE_SIZE 512 /* the server has none that is longer */
+constexpr size_t LS_RAISED_MESSAGE_SIZE = 512; /* the server has none that is longer */
 
 struct ls_raised_error {
     unsigned code;

@@ -137,8 +137,8 @@ void *ls_current_versions_adapt(wsrep_buf_t *events)
 /* ---- statement texts ---- */
 
 #define DOTS "..."
-#define DOTS_BYTES (sizeof(DOTS) - 1)
-#define UTF8_TRAILERS_MAX 3
+constexpr size_t DOTS_BYTES = sizeof(DOTS) - 1;
+constexpr int UTF8_TRAILERS_MAX = 3;
 
 /* The server's file caches copy whatever is shorter than a block. */
 static bool is_long(const struct ls_binlog_event *e)
@@ -212,7 +212,7 @@ void *ls_long_annotations_cut(wsrep_buf_t *events)
 /* A question mark in the text may be the user's own. The table's .frm file tells, but a temporary
  * table has none in the data directory. */
 
-#define CHARACTER_MAX 4
+constexpr size_t CHARACTER_MAX = 4;
 
 #define MISREAD_NAME                                                                               \
     "The other nodes would take a name in the table's definition for a number or a character "     \

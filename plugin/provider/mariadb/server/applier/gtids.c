@@ -60,7 +60,7 @@ void ls_gtid_counter_restore(const struct ls_gtid_counter *c)
 /* A transaction that a crash recovery commits has no GTID in InnoDB. The server then looks its
  * counter up in the binary log, under the domain 0, because it does not know the right one yet. */
 
-#define STATEMENT_SIZE 160
+constexpr size_t STATEMENT_SIZE = 160;
 
 struct numbers {
     uint32_t domain;

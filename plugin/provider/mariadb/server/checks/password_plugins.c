@@ -23,14 +23,14 @@
 #include <strings.h>
 
 #define DECLARATIONS "_maria_plugin_declarations_"
-#define HASH_SIZE 1024
+constexpr size_t HASH_SIZE = 1024;
 #define HASH_ATTEMPTS 100 /* a random salt may have a quote */
-#define QUERY_SIZE 2048
-#define NAME_SIZE 192 /* for ls_sql_literal() */
+constexpr size_t QUERY_SIZE = 2048;
+constexpr size_t NAME_SIZE = 192; /* for ls_sql_literal() */
 
 /* ---- the built-in hashes ---- */
 
-#define OLD_SIZE 17
+constexpr size_t OLD_SIZE = 17;
 
 /* These return what PASSWORD() and OLD_PASSWORD() do, for free(). NULL: SHA-1 is not available. */
 static char *password_hash_native(const char *password, size_t len)

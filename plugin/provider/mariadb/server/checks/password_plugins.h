@@ -5,7 +5,7 @@
 
 #include <stddef.h>
 
-#define LS_PLUGIN_NAME_SIZE 200
+constexpr size_t LS_PLUGIN_NAME_SIZE = 200;
 
 /* Returns the hash that this authentication plugin stores, for free(). NULL: it is not loaded,
  * takes no password, or gives no plain text. */

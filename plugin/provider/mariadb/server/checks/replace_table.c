@@ -21,9 +21,9 @@
 
 #define NO_TRANSACTION (~0ULL)
 
-#define POLL_US 1000
-#define HEAD_MAX 65536 /* of a statement: its table is named there */
-#define UTF8MB3_MAX 3
+constexpr int64_t POLL_US = 1000;
+constexpr size_t HEAD_MAX = 65'536; /* of a statement: its table is named there */
+constexpr size_t UTF8MB3_MAX = 3;
 
 static _Atomic(const struct ls_replace_watcher *) watcher;
 static _Atomic(void *) watcher_ctx;

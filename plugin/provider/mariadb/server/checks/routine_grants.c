@@ -16,7 +16,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define QUERY_SIZE (512 + 2 * LS_SQL_LITERAL_SIZE)
+constexpr size_t QUERY_SIZE = 512 + 2 * LS_SQL_LITERAL_SIZE;
 #define QUERY                                                                                      \
     "SELECT Routine_type, Db, Routine_name, User, Host FROM mysql.procs_priv "                     \
     "WHERE LOWER(Db) = LOWER(%s) AND LOWER(Routine_name) = LOWER(%s) "                             \

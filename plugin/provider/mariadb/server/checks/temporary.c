@@ -13,7 +13,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define NAMES_SIZE (2 * LS_TABLE_NAME_SIZE)
+constexpr size_t NAMES_SIZE = 2 * LS_TABLE_NAME_SIZE;
 
 /* The database and the table, each with its NUL, as the server looks them up. Returns the size; 0:
  * the key names no table. */

@@ -24,7 +24,7 @@
 
 #define REFUSED "Refused, and no node has changed. "
 
-#define ROW_END_SIZE 7 /* TIMESTAMP(6) */
+constexpr size_t ROW_END_SIZE = 7; /* TIMESTAMP(6) */
 
 static bool is_replicated(void)
 {

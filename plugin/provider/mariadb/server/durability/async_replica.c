@@ -28,14 +28,14 @@
 #include <sys/prctl.h>
 
 #define TABLE "mysql.gtid_slave_pos"
-#define QUERY_SIZE 256
+constexpr size_t QUERY_SIZE = 256;
 
 /* The columns of SHOW ALL SLAVES STATUS that are in the same place in all series. */
 enum { NAME = 0, HOST = 3, SQL_RUNNING = 13 };
 
 /* ---- the same with SQL alone ---- */
 
-#define GREETING_US 1000000
+constexpr int64_t GREETING_US = 1'000'000;
 #define GTID_TEXT_SIZE sizeof(",4294967295-4294967295-18446744073709551615")
 
 static ls_mutex lock = LS_MUTEX_STATIC; /* innermost */

@@ -10,7 +10,7 @@
 
 #include <stddef.h>
 
-#define LS_SOURCE_NAME_SIZE 256
+constexpr size_t LS_SOURCE_NAME_SIZE = 256;
 
 struct ls_source_connection {
     char name[LS_SOURCE_NAME_SIZE]; /* empty for the default connection */

@@ -20,17 +20,17 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define INDEX_MAX ((size_t)64 << 20)
-#define WINDOW_BYTES ((size_t)1 << 20)
+constexpr size_t INDEX_MAX = (size_t)64 << 20;
+constexpr size_t WINDOW_BYTES = (size_t)1 << 20;
 /* In the first event, which is in clear. */
 #define CREATED_AT (LS_BIN_LOG_HEADER_SIZE + LS_EVENT_HEADER + LS_ST_CREATED_OFFSET)
-#define XID_BYTES (LS_EVENT_HEADER + 8)
+constexpr size_t XID_BYTES = LS_EVENT_HEADER + 8;
 #define SMALL_BYTES 1024 /* no Xid, Rotate or Stop event is larger */
 #define TAIL_BYTES 16    /* of the index: its last line's number */
 #define SYNCED_FILES 3   /* a crashed process's, its position recovery's, and this one's */
 #define LINK_PREFIX "lockstep-"
 #define LINK_SUFFIX ".link"
-#define START_BYTES (LS_EVENT_HEADER + 5 + LS_BINLOG_NONCE_LENGTH)
+constexpr size_t START_BYTES = LS_EVENT_HEADER + 5 + LS_BINLOG_NONCE_LENGTH;
 #define CLEAR_BYTES 4 /* of an encrypted event; they have changed places with its size */
 #define DECRYPT_UNPADDED (LS_ENCRYPTION_FLAG_DECRYPT | LS_ENCRYPTION_FLAG_NOPAD)
 

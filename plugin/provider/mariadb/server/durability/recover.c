@@ -18,7 +18,7 @@
 #include <string.h>
 
 #define OUTPUT_NAME "lockstep-recovery.log"
-#define OUTPUT_MAX ((size_t)16 << 20)
+constexpr size_t OUTPUT_MAX = (size_t)16 << 20;
 #define FOUND "WSREP: Recovered position:"
 
 /* How long the child may take to exit once it has printed the position. InnoDB's purge can hang
@@ -292,7 +292,7 @@ enum ls_rc ls_recover_position(const char *dir, struct ls_gtid *out, struct ls_e
 #define QUERY_FILE "lockstep-view.sql"
 #define RESULT_FILE "lockstep-view.txt"
 #define OUTPUT_FILE "lockstep-view.err"
-#define RESULT_MAX 65536
+constexpr size_t RESULT_MAX = 65'536;
 
 /* The last line shows that the file is complete. */
 static const char query[] =

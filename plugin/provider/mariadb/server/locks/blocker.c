@@ -10,7 +10,7 @@
 
 #include <string.h>
 
-#define HOPS_MAX 8
+constexpr int HOPS_MAX = 8;
 
 /* The locks that every write takes on its way to the commit. */
 static bool is_for_write(const void *ticket)

@@ -9,8 +9,8 @@
 
 #include <stdatomic.h>
 
-#define PERIOD_US 10000000
-#define QUESTIONS_MAX 20 /* in that period */
+constexpr int64_t PERIOD_US = 10'000'000;
+constexpr int QUESTIONS_MAX = 20; /* in that period */
 
 static bool may_ask(void)
 {

@@ -5,8 +5,8 @@
 #include "plugin/provider/mariadb/server/abi/symbols.h"
 #include "plugin/server/constants.h"
 
-#define DEPTH_MAX 32    /* ends the search in a cycle that the server has not broken yet */
-#define BLOCKER_DEPTH 2 /* the waiter has 1 */
+constexpr size_t DEPTH_MAX = 32; /* ends the search in a cycle that the server has not broken yet */
+#define BLOCKER_DEPTH 2          /* the waiter has 1 */
 
 struct visitor;
 

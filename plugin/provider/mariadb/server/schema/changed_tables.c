@@ -18,9 +18,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define TABLES_MAX 1024
-#define SPARE_STAMPS_MAX 64
-#define STAMPS_MAX ((size_t)1 << 20)
+constexpr size_t TABLES_MAX = 1024;
+constexpr size_t SPARE_STAMPS_MAX = 64;
+constexpr size_t STAMPS_MAX = (size_t)1 << 20;
 #define EXTENSION ".frm"
 
 struct schema {

@@ -12,8 +12,8 @@
 
 #include <string.h>
 
-#define QUERY_SIZE 8192
-#define QUERIES_MAX 8
+constexpr size_t QUERY_SIZE = 8192;
+constexpr size_t QUERIES_MAX = 8;
 
 /* In a query, {s} and {n} are the object's scope and name as strings, and {S} and {N} as
  * identifiers. A name without a host is a role, or a user on any host. */

@@ -5,7 +5,7 @@
 #include "plugin/provider/mariadb/server/sql/own_session.h"
 
 /* InnoDB's list cuts longer paths. Tables whose paths begin alike share their foreign keys. */
-#define LS_FK_PATH_KEPT 192
+constexpr size_t LS_FK_PATH_KEPT = 192;
 /* Begins the names that DDL uses between its steps. Such a table counts as no child. */
 #define LS_FK_INTERMEDIATE "/#sql"
 

@@ -12,12 +12,12 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define RETRY_US 250
-#define PASSES_MAX 8
+constexpr int64_t RETRY_US = 250;
+constexpr size_t PASSES_MAX = 8;
 /* One definition takes about as long as this many keys of the whole list. */
 #define KEYS_PER_DEFINITION 64
 #define DEFINITIONS_MIN 32
-#define UNFINISHED_MAX 16
+constexpr size_t UNFINISHED_MAX = 16;
 
 struct ls_fk_reading {
     char *path;

@@ -21,12 +21,12 @@
 #include <string.h>
 
 /* A wrong guess of any of these only costs time, or the slow path. */
-#define WAIT_US 10000000
-#define LATCHED_WAIT_US 1000000
-#define PATIENCE_MIN_US 2000
-#define UNFINISHED_US 1000000
-#define RETRY_US 1000000
-#define LOG_US 60000000
+constexpr int64_t WAIT_US = 10'000'000;
+constexpr int64_t LATCHED_WAIT_US = 1'000'000;
+constexpr int64_t PATIENCE_MIN_US = 2000;
+constexpr int64_t UNFINISHED_US = 1'000'000;
+constexpr int64_t RETRY_US = 1'000'000;
+constexpr int64_t LOG_US = 60'000'000;
 
 #define CHECKING "running"
 #define UNREADABLE "failed: cannot read InnoDB's list"

@@ -43,7 +43,7 @@ struct ls_fk_counts {
 /* Returns the counts since the start, on any thread. */
 struct ls_fk_counts ls_foreign_keys_counts(void);
 
-#define LS_FK_CHECK_SIZE 256
+constexpr size_t LS_FK_CHECK_SIZE = 256;
 
 /* Begins to compare the list with a full reading, which replaces it if they differ. It does not
  * wait, because no session can begin while the server sets a provider's option. */

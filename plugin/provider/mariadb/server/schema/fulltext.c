@@ -19,9 +19,9 @@
 
 /* Reads the ids from information_schema, which shows those of the table in innodb_ft_aux_table. */
 
-#define VALUE_SIZE 8192 /* the names of an index's columns */
-#define QUERY_SIZE (VALUE_SIZE + 1024)
-#define PASSES_MAX 100000
+constexpr size_t VALUE_SIZE = 8192; /* the names of an index's columns */
+constexpr size_t QUERY_SIZE = VALUE_SIZE + 1024;
+constexpr size_t PASSES_MAX = 100'000;
 
 #define HIGHEST_DELETED "(SELECT MAX(DOC_ID) FROM information_schema.INNODB_FT_DELETED)"
 #define FIRST_UNSYNCED                                                                             \

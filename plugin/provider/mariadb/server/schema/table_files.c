@@ -22,7 +22,7 @@
  * apostrophes of their own. */
 
 #define VIEW_MAGIC "TYPE=VIEW\n"
-#define VIEW_FILE_MAX ((size_t)64 << 20)
+constexpr size_t VIEW_FILE_MAX = (size_t)64 << 20;
 
 struct sought {
     const char *marks; /* any of them stands before and after a name */
@@ -124,7 +124,7 @@ bool ls_absent_view_has_file(const char *message, size_t size)
 
 #define MAGIC "\xfe\xfe\x07\x01"
 #define DATA_LENGTH_AT 68
-#define HEAD_SIZE (DATA_LENGTH_AT + 8)
+constexpr size_t HEAD_SIZE = DATA_LENGTH_AT + 8;
 
 /* Reads the size of the file, and as much as it has of HEAD_SIZE bytes. */
 static bool read_head(const char *path, const char *ending, uint8_t *head, uint64_t *size)
@@ -168,8 +168,8 @@ bool ls_myisam_has_tail(struct ls_piece schema, struct ls_piece table)
 
 /* Tells by their names which files belong to no table. */
 
-#define FOLDER_SIZE 1024
-#define FRM_MAX ((size_t)64 << 20)
+constexpr size_t FOLDER_SIZE = 1024;
+constexpr size_t FRM_MAX = (size_t)64 << 20;
 
 struct search {
     char folder[PATH_MAX];

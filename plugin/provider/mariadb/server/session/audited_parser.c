@@ -16,7 +16,7 @@
 #include <stdatomic.h>
 #include <stdlib.h>
 
-#define NOTES_KEPT 32 /* the settings of an older statement count as unknown */
+constexpr size_t NOTES_KEPT = 32; /* the settings of an older statement count as unknown */
 
 struct note {
     struct ls_parser_key key;

@@ -11,7 +11,7 @@
 #include <stdatomic.h>
 #include <string.h>
 
-#define REST_US 1000000
+constexpr int64_t REST_US = 1'000'000;
 
 static const struct ls_read_watcher *_Atomic on_read;
 static void *on_read_ctx;

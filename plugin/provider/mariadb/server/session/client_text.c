@@ -14,9 +14,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define LINE_SIZE 2048
+constexpr size_t LINE_SIZE = 2048;
 #define READ_ATTEMPTS 200
-#define RETRY_US 500
+constexpr int64_t RETRY_US = 500;
 
 /* Returns the length of the line with its newline, or 0. A user's name can have a newline too. */
 static size_t measure_line(void *connection)

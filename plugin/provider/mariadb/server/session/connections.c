@@ -14,7 +14,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define RECENT_US 20000000
+constexpr int64_t RECENT_US = 20'000'000;
 
 /* The server loads one provider at a time. */
 static struct {

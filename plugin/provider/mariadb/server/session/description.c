@@ -14,8 +14,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define HEAD_SIZE 768
-#define PARTY_STATEMENT_SIZE 4096
+constexpr size_t HEAD_SIZE = 768;
+constexpr size_t PARTY_STATEMENT_SIZE = 4096;
 
 /* The first columns of SHOW PROCESSLIST. */
 enum { PROCESS_ID, PROCESS_USER, PROCESS_HOST, PROCESS_DB, PROCESS_COMMAND };

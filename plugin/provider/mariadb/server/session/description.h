@@ -17,7 +17,7 @@ bool ls_description_is_of_worker(void);
 
 /* Gets the connection's command as the process list shows it, where "Killed" can stand for any; ""
  * if that cannot be read. It takes a query. */
-#define LS_DESCRIPTION_COMMAND_SIZE 32
+constexpr size_t LS_DESCRIPTION_COMMAND_SIZE = 32;
 void ls_description_command(char out[LS_DESCRIPTION_COMMAND_SIZE]);
 
 /* ---- what the guard asks ---- */

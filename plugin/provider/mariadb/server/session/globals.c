@@ -25,7 +25,7 @@
 
 /* ---- setting variables ---- */
 
-#define STATEMENT_SIZE 4400
+constexpr size_t STATEMENT_SIZE = 4400;
 constexpr size_t NAME_SIZE = 96;
 
 /* The server reads the value of each variable whose name passes. Those of replication take locks,

@@ -18,10 +18,10 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define LOOK_US 100000
+constexpr int64_t LOOK_US = 100'000;
 /* Each look-up walks the server's list of connections. The variable can have been off between two
  * looks, so this many of the newest are examined even if it was not seen so. */
-#define ROUTINE_MAX 64
+constexpr size_t ROUTINE_MAX = 64;
 
 static const char refusal[] =
     "Refused, and no node has changed. The server would not replicate this write, because it comes "

@@ -17,7 +17,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define BEGINNING_SIZE 1024
+constexpr size_t BEGINNING_SIZE = 1024;
 
 /* The last commit of this thread. */
 static thread_local struct {

@@ -9,7 +9,7 @@
 #include "wsrep/base/alloc.h"
 #include "wsrep/os/thread.h"
 
-#define NOTES_KEPT 16384 /* above the default of max_prepared_stmt_count */
+constexpr size_t NOTES_KEPT = 16'384; /* above the default of max_prepared_stmt_count */
 
 struct note {
     const void *parsed;

@@ -16,7 +16,8 @@
 #include <string.h>
 
 #define ANY_ALGORITHM ", ALGORITHM=DEFAULT" /* overrides an applier's alter_algorithm */
-#define COUNTER_SIZE sizeof(unsigned long)  /* the counters are an array by command; SELECT is 0 */
+constexpr size_t COUNTER_SIZE =
+    sizeof(unsigned long); /* the counters are an array by command; SELECT is 0 */
 
 static const void *alter_algorithm, *time_zone, *wsrep_on, *sync_frm, *sync_binlog, *in_transaction;
 static const void *timestamp, *secure_timestamp, *collations, *old_mode, *completion_type,

@@ -7,7 +7,7 @@
 #include <stdint.h>
 #include <string.h>
 
-#define ANY_TABLE_SIZE (UINT64_C(1) << 40)
+constexpr uint64_t ANY_TABLE_SIZE = UINT64_C(1) << 40;
 
 enum { TABLE_SIZE };
 

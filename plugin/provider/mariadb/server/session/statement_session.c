@@ -18,7 +18,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define CHARACTER_MAX 4 /* bytes */
+constexpr size_t CHARACTER_MAX = 4; /* bytes */
 
 static const void *sql_mode, *insert_id, *osu_method;
 

@@ -4,9 +4,10 @@
 #ifndef LS_PROVIDER_MARIADB_SERVER_SESSION_ZONE_NAME_H
 #define LS_PROVIDER_MARIADB_SERVER_SESSION_ZONE_NAME_H
 
+#include <stddef.h>
 #include <stdint.h>
 
-#define LS_ZONE_NAME_SIZE 80
+constexpr size_t LS_ZONE_NAME_SIZE = 80;
 
 enum ls_zone_naming {
     LS_ZONE_NAMED,      /* it is an offset, or the server's global zone */

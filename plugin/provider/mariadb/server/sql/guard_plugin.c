@@ -12,7 +12,7 @@
 #include <stdatomic.h>
 
 /* The server logs each failure. */
-#define RETRY_US 10000000
+constexpr int64_t RETRY_US = 10'000'000;
 
 static atomic_bool is_running, was_tried;
 

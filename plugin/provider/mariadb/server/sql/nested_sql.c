@@ -17,8 +17,8 @@
 
 #define VALUE_MARK "<=>"
 #define UNTOUCHED 0xa5
-#define CHARACTER_MAX 4      /* bytes */
-#define STATEMENT_SIZE 65536 /* for a Prepared_statement or an Execute_sql_statement */
+constexpr size_t CHARACTER_MAX = 4;       /* bytes */
+constexpr size_t STATEMENT_SIZE = 65'536; /* for a Prepared_statement or an Execute_sql_statement */
 
 static const void *_Atomic statement_functions;
 

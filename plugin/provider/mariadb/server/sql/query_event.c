@@ -12,8 +12,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define VARIABLES_SIZE 12
-#define SQL_MODE_SIZE 9
+constexpr size_t VARIABLES_SIZE = 12;
+constexpr size_t SQL_MODE_SIZE = 9;
 #define QUERY_HEAD (LS_EVENT_HEADER + LS_QUERY_HEADER_LEN)
 #define DROP "DROP TABLE IF EXISTS "
 

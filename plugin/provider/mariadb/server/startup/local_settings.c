@@ -19,7 +19,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define NAME_SIZE 64
+constexpr size_t NAME_SIZE = 64;
 #define BINLOG_ADVICE "Remove it, and filter on the asynchronous replicas instead"
 
 static enum ls_rc check_filters(const char *lines, struct ls_error *err)

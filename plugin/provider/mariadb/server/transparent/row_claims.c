@@ -7,7 +7,7 @@
 #include <stdatomic.h>
 #include <stdlib.h>
 
-#define BUCKETS_MAX 251
+constexpr size_t BUCKETS_MAX = 251;
 
 struct owner {
     uint64_t trx_id;
