@@ -19,7 +19,7 @@
 #include "plugin/provider/recovery/storage.h"
 #include "plugin/provider/recv/context.h"
 #include "plugin/provider/stats/export.h"
-#include "plugin/provider/stats/transfer.h"
+#include "plugin/provider/stats/members.h"
 #include "plugin/provider/transfer/context.h"
 #include "plugin/provider/transfer/gtid_domain.h"
 #include "plugin/provider/transfer/transport.h"

@@ -24,4 +24,15 @@ bool ls_answer_was_commit(wsrep_trx_id_t id);
  * changed nothing only because of an early commit, so the OK of its transaction waits for those. */
 void ls_answer_await_unchanged(struct ls_provider *p);
 
+/* ---- a commit that was voted down ---- */
+
+/* Keeps the OK from a client whose commit or statement has succeeded on this node, if the node
+ * knows that the cluster has voted it down, or no longer learns of that; see rule 26 (votes on
+ * errors). */
+
+/* Sets the error of this thread's statement in those cases. Call it after the last wait before the
+ * answer. `was_voted_down` is ls_votes_failed() from before the seqno has passed; a later result
+ * has made the node leave. */
+void ls_voted_down_refuse_ok(struct ls_provider *p, bool was_voted_down);
+
 #endif

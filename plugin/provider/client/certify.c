@@ -10,7 +10,6 @@
 #include "plugin/provider/client/ordering.h"
 #include "plugin/provider/client/row_keys.h"
 #include "plugin/provider/client/submit.h"
-#include "plugin/provider/client/taken_back.h"
 #include "plugin/provider/client/whole_rows.h"
 #include "plugin/provider/client/writes.h"
 #include "plugin/provider/ddl/origin/replace.h"

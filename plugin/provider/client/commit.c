@@ -19,8 +19,6 @@
 #include "plugin/provider/client/fragment.h"
 #include "plugin/provider/client/locked.h"
 #include "plugin/provider/client/loser.h"
-#include "plugin/provider/client/taken_back.h"
-#include "plugin/provider/client/voted_down.h"
 #include "plugin/provider/ddl/origin/replace.h"
 #include "plugin/provider/ddl/origin/table_fence.h"
 #include "plugin/provider/mariadb/hooks/autocommit_retry.h"

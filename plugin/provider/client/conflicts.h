@@ -8,6 +8,7 @@
 #include "gcomm/core/config.h"
 #include "wsrep/os/thread.h"
 
+#include <stdatomic.h>
 #include <stddef.h>
 #include <stdint.h>
 
@@ -67,5 +68,32 @@ void ls_conflicts_each(struct ls_conflicts *t, void (*fn)(void *ctx, const char 
 uint64_t ls_conflicts_deadlocks(struct ls_conflicts *t);
 /* "schema.table", or "" if the table is unknown. Returns out. */
 const char *ls_conflict_table(const struct ls_conflict *c, char out[LS_CONFLICTS_NAME_SIZE]);
+
+/* ---- victims of BF aborts ---- */
+
+/* Remembers the seqno that BF-aborted a transaction, until the server releases it. This is apart
+ * from the transaction's context, because one that has only read or locked rows has none. */
+
+#define LS_VICTIMS_BUCKETS 512
+#define LS_VICTIMS_WAYS 8 /* in a full bucket the oldest is forgotten */
+
+struct ls_victim {
+    int64_t winner_seqno;
+    int64_t time_ms;
+    int64_t earlier; /* the winner was a group, with so many seqnos before that one */
+};
+
+struct ls_victims {
+    ls_mutex lock; /* for changes; no other lock is taken inside it */
+    _Atomic uint64_t ids[LS_VICTIMS_BUCKETS][LS_VICTIMS_WAYS]; /* transaction id plus 1; 0: free */
+    struct ls_victim victims[LS_VICTIMS_BUCKETS][LS_VICTIMS_WAYS];
+};
+
+/* v is all zero. */
+void ls_victims_init(struct ls_victims *v);
+void ls_victims_destroy(struct ls_victims *v);
+void ls_victims_add(struct ls_victims *v, uint64_t trx_id, struct ls_victim victim);
+/* Removes the transaction. False: it is not there, which is found without the lock. */
+bool ls_victims_take(struct ls_victims *v, uint64_t trx_id, struct ls_victim *out);
 
 #endif

@@ -6,7 +6,6 @@
 #include "plugin/provider/client/causal.h"
 #include "plugin/provider/client/conflicts.h"
 #include "plugin/provider/client/replays.h"
-#include "plugin/provider/client/victims.h"
 #include "plugin/provider/order/trx.h"
 
 #include <stdatomic.h>

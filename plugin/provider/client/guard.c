@@ -3,7 +3,7 @@
 
 #include "plugin/provider/client/changed_settings.h"
 #include "plugin/provider/client/context.h"
-#include "plugin/provider/client/held_tables.h"
+#include "plugin/provider/client/locked.h"
 #include "plugin/provider/client/row_keys.h"
 #include "plugin/provider/ddl/origin/late_conversion.h"
 #include "plugin/provider/ddl/origin/replace.h"

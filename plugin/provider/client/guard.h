@@ -9,7 +9,7 @@
  *   cannot send, and with a foreign key's name, for which no applier could wait.
  * - It notes a statement that fails while both checks are off, or after its trigger or function has
  *   set a savepoint (mariadb/hooks/failed_statement.h). Its transaction cannot commit.
- * - It notes the tables of each LOCK TABLES and CREATE TABLE ... SELECT (held_tables.h), the
+ * - It notes the tables of each LOCK TABLES and CREATE TABLE ... SELECT (locked.h), the
  * settings that a session changes (changed_settings.h), and an applier's errors.
  * - It follows CREATE OR REPLACE TABLE ... SELECT (rule 42), and has all nodes drop a sequence
  *   that the server has dropped unreplicated.

@@ -6,9 +6,8 @@
  * itself. */
 #include "plugin/provider/client/loser.h"
 
-#include "plugin/binlog/annotation.h"
+#include "plugin/provider/client/conflicts.h"
 #include "plugin/provider/client/context.h"
-#include "plugin/provider/client/group_winner.h"
 #include "plugin/provider/mariadb/formats/frm.h"
 #include "plugin/provider/mariadb/formats/key_text.h"
 #include "plugin/provider/mariadb/formats/summary.h"
@@ -17,9 +16,12 @@
 #include "plugin/provider/mariadb/server/schema/frm_file.h"
 #include "plugin/provider/mariadb/server/session/description.h"
 #include "plugin/provider/mariadb/server/session/session.h"
+#include "plugin/provider/mariadb/server/transparent/row_claims.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/ordered.h"
+#include "plugin/provider/order/trx.h"
 
+#include "plugin/binlog/annotation.h"
 #include "wsrep/base/logger.h"
 #include "wsrep/base/text.h"
 #include "wsrep/os/clock.h"
@@ -31,6 +33,80 @@ enum { DEPTH_SCHEMA = 1, DEPTH_TABLE, DEPTH_ROW };
 
 constexpr size_t DIGEST_SIZE = 16;       /* of a row in a table without a unique index */
 constexpr size_t STATEMENT_MAX = 65'536; /* bytes that are read of one */
+
+/* ---- the winner in a group ---- */
+
+/* Finds the write-set that has BF-aborted a transaction. The server names a whole group by its last
+ * seqno; see rule 73 (groups). So its write-sets are read back from the log, and their keys are
+ * compared with the loser's keys and claims. */
+
+enum shared { SHARES_NOTHING, SHARES_TABLE, SHARES_ROW };
+
+static enum shared compare_key(const struct ls_ws_key *key, const struct ls_trx *trx,
+                               const struct ls_row_locks *claims)
+{
+    struct ls_ws_key own;
+
+    if (claims != NULL && ls_row_locks_have_row(claims, key)) {
+        return SHARES_ROW;
+    }
+    if (trx == NULL || ls_ws_find_key(trx->builder, &key->hash, &own) < 0 ||
+        key->depth < DEPTH_TABLE) {
+        return SHARES_NOTHING;
+    }
+    if (key->depth == DEPTH_TABLE) {
+        return SHARES_TABLE;
+    }
+    return key->type >= LS_KEY_UPDATE || own.type >= LS_KEY_UPDATE ? SHARES_ROW : SHARES_NOTHING;
+}
+
+static enum shared compare(struct ls_provider *p, int64_t seqno, const struct ls_trx *trx,
+                           const struct ls_row_locks *claims)
+{
+    enum shared most = SHARES_NOTHING;
+    struct ls_ordered o;
+
+    if (!ls_ordered_open(p, seqno, &o)) {
+        return most;
+    }
+    const bool is_member = o.is_writeset && o.entry.verdict != LS_VERDICT_FAIL;
+    for (uint32_t i = 0; is_member && i < o.view.key_count && most != SHARES_ROW; i++) {
+        struct ls_ws_key key;
+
+        ls_ws_view_key(&o.view, i, &key);
+        const enum shared shared = compare_key(&key, trx, claims);
+        most = shared > most ? shared : most;
+    }
+    ls_ordered_close(p, &o);
+    return most;
+}
+
+/* Returns the first seqno that has a row of the loser, or else one of its tables.
+ * LS_SEQNO_UNDEFINED: the winner was a group, and none has. trx may be NULL. Call it before the
+ * loser's claims are forgotten. */
+static int64_t find_group_winner(struct ls_provider *p, uint64_t trx_id, const struct ls_trx *trx,
+                                 const struct ls_victim *victim)
+{
+    const int64_t last = victim->winner_seqno;
+    int64_t winner = LS_SEQNO_UNDEFINED;
+    enum shared most = SHARES_NOTHING;
+
+    if (victim->earlier == 0) {
+        return last;
+    }
+    const struct ls_row_locks *claims = ls_row_claims_of(trx_id);
+    for (int64_t seqno = last - victim->earlier; seqno <= last && most != SHARES_ROW; seqno++) {
+        const enum shared shared = compare(p, seqno, trx, claims);
+
+        if (shared > most) {
+            most = shared;
+            winner = seqno;
+        }
+    }
+    return winner;
+}
+
+/* ---- the conflict ---- */
 
 static void copy_name(char out[LS_IDENTIFIER_SIZE], struct ls_piece name)
 {
@@ -291,7 +367,7 @@ bool ls_loser_record(struct ls_provider *p, uint64_t trx_id, const struct ls_trx
     struct ls_victim victim;
 
     if (ls_victims_take(&p->client->victims, trx_id, &victim)) {
-        victim.winner_seqno = ls_group_winner_find(p, trx_id, trx, &victim);
+        victim.winner_seqno = find_group_winner(p, trx_id, trx, &victim);
         record(p, trx, victim);
     } else if (trx != NULL && trx->rejected) {
         record(

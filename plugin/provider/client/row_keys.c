@@ -1,11 +1,11 @@
 /* Looks up the table and index of each key, and passes them to certification/keys. */
 #include "plugin/provider/client/row_keys.h"
 
-#include "plugin/provider/client/cascade_times.h"
 #include "plugin/provider/client/context.h"
 #include "plugin/provider/client/row_settings.h"
 #include "plugin/provider/client/submit.h"
 #include "plugin/provider/mariadb/formats/row_hashes.h"
+#include "plugin/provider/mariadb/hooks/failed_statement.h"
 #include "plugin/provider/mariadb/hooks/generated_ids.h"
 #include "plugin/provider/mariadb/server/abi/server.h"
 #include "plugin/provider/mariadb/server/locks/victim.h"
@@ -13,18 +13,80 @@
 #include "plugin/provider/mariadb/server/schema/table_traits.h"
 #include "plugin/provider/mariadb/server/session/session.h"
 #include "plugin/provider/node/node.h"
+#include "plugin/provider/order/trx.h"
 #include "plugin/provider/transparent/client/unshared.h"
 
 #include "certification/keys/row_key.h"
+#include "plugin/binlog/statement_time.h"
 #include "plugin/binlog/version_ends.h"
+#include "wsrep/base/alloc.h"
 #include "wsrep/base/logger.h"
 #include "wsrep/os/clock.h"
+#include "wsrep/os/spill.h"
 
+#include <stdlib.h>
 #include <string.h>
 
 constexpr int64_t UNREAD_LOG_US = 60'000'000;
 
 enum { SCHEMA = LS_KEY_SCHEMA, TABLE = LS_KEY_TABLE, ROW = LS_KEY_ROW, PARTS = LS_ROW_KEY_PARTS };
+
+/* ---- the time of a cascade ---- */
+
+/* Finds a statement among the events by the size that the server's cache had while it ran. */
+
+/* Notes the time of the running statement, which has passed a key of a versioned table. */
+static void note_cascade_time(struct ls_trx *trx)
+{
+    struct ls_trx_rows *rows = &trx->rows;
+    struct ls_statement_time time;
+    uint64_t size;
+
+    if (!ls_failed_statement_cache_size(trx->session, &size) || size < trx->sent_size ||
+        !ls_session_microseconds(&time.microseconds)) {
+        return;
+    }
+    time.at = (size_t)(size - trx->sent_size);
+    /* Drops the times from this offset on. They are of this statement, or of one that has written
+     * nothing or was rolled back. */
+    while (rows->time_count > 0 && rows->times[rows->time_count - 1].at >= time.at) {
+        rows->time_count--;
+    }
+    if (rows->time_count == rows->time_capacity) {
+        rows->time_capacity = rows->time_capacity == 0 ? 4 : 2 * rows->time_capacity;
+        rows->times = ls_resize(rows->times, rows->time_capacity * sizeof(time));
+    }
+    rows->times[rows->time_count++] = time;
+}
+
+struct copy {
+    struct ls_ws_builder *builder;
+    enum ls_rc rc;
+};
+
+static bool put(void *ctx, struct ls_piece bytes)
+{
+    struct copy *c = ctx;
+
+    c->rc = ls_ws_add_data(c->builder, bytes.data, bytes.len, true);
+    return c->rc == LS_OK;
+}
+
+enum ls_rc ls_cascade_times_add(struct ls_trx *trx)
+{
+    struct copy c = {trx->builder, LS_OK};
+    size_t size;
+
+    if (trx->rows.time_count > 0) {
+        void *events = ls_ws_take_ordered_data(trx->builder, &size);
+        (void)ls_statement_times_insert((struct ls_piece){events, size}, trx->rows.times,
+                                        trx->rows.time_count, put, &c);
+        ls_spill_free(events);
+    }
+    return c.rc;
+}
+
+/* ---- the keys of rows ---- */
 
 static void log_unread(struct ls_provider *p, const struct ls_piece parts[PARTS])
 {
@@ -86,7 +148,7 @@ static void note_table(struct ls_provider *p, struct ls_trx *trx,
         return;
     }
     if (is_versioned_by_time(&traits)) {
-        ls_cascade_times_note(trx);
+        note_cascade_time(trx);
     }
     ls_row_settings_note(trx, &traits); /* a bulk insert passes no other key */
 }
@@ -96,7 +158,7 @@ static void note_write(struct ls_trx *trx, const struct ls_table_traits *traits)
     ls_trx_rows_add_table(&trx->rows, traits->name);
     trx->rows.has_hashed |= ls_table_has(traits, LS_TRAIT_HASH_KEY);
     if (is_versioned_by_time(traits)) {
-        ls_cascade_times_note(trx);
+        note_cascade_time(trx);
     }
 }
 

@@ -7,6 +7,7 @@
 #define LS_PROVIDER_CLIENT_ROW_KEYS_H
 
 #include "wsrep/api/wsrep_api.h"
+#include "wsrep/base/error.h"
 #include "wsrep/writeset/writeset.h"
 
 struct ls_provider;
@@ -23,5 +24,13 @@ enum ls_rc ls_row_keys_add(struct ls_provider *p, struct ls_trx *trx, const wsre
 /* Adds the rows' keys for unique indexes USING HASH. Call it when the write-set has all its
  * rows. */
 void ls_row_keys_add_hashes(struct ls_trx *trx);
+
+/* ---- the time of a cascade ---- */
+
+/* Lets a cascade into a system-versioned table write the same history on all nodes, by sending the
+ * exact time of its statement (plugin/binlog/statement_time.h). */
+
+/* Puts the noted times into the complete write-set. */
+enum ls_rc ls_cascade_times_add(struct ls_trx *trx);
 
 #endif

@@ -1,28 +1,31 @@
 /* Passes each event, with its table's traits, to the rules. */
 #include "plugin/provider/client/writes.h"
 
-#include "plugin/provider/client/cut_texts.h"
-#include "plugin/provider/client/date_modes.h"
-#include "plugin/provider/client/fill_values.h"
+#include "plugin/provider/client/fragment.h"
 #include "plugin/provider/client/row_settings.h"
-#include "plugin/provider/client/taken_back.h"
 #include "plugin/provider/mariadb/hooks/generated_ids.h"
 #include "plugin/provider/mariadb/server/abi/server.h"
 #include "plugin/provider/mariadb/server/applier/edited_events.h"
 #include "plugin/provider/mariadb/server/checks/event_faults.h"
 #include "plugin/provider/mariadb/server/durability/async_replica.h"
+#include "plugin/provider/mariadb/server/schema/foreign_keys.h"
 #include "plugin/provider/mariadb/server/schema/table_traits.h"
 #include "plugin/provider/mariadb/server/session/session.h"
+#include "plugin/provider/mariadb/server/sql/own_session.h"
 #include "plugin/provider/node/fills.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/replica.h"
 #include "plugin/provider/node/restrictions.h"
 #include "plugin/provider/node/state.h"
+#include "plugin/provider/order/trx.h"
 #include "plugin/provider/transparent/client/unshared.h"
 
+#include "certification/order/fills.h"
+#include "certification/order/order.h"
 #include "certification/order/repeat.h"
 #include "plugin/binlog/ctas.h"
 #include "plugin/binlog/row_changes.h"
+#include "plugin/binlog/table_writes.h"
 #include "wsrep/base/alloc.h"
 
 #include <stdio.h>
@@ -37,6 +40,162 @@ struct reading {
     struct ls_trx *trx;
     uint32_t flags;
 };
+
+/* ---- texts with a cut key ---- */
+
+/* Looks in a row event's old and new values for unique texts whose key the server may have cut
+ * (certification/traits/weighted_text.h). */
+
+struct search {
+    unsigned collation;
+    bool has_cut, has_unknown;
+};
+
+static void check_text(void *ctx, const struct ls_piece *cells)
+{
+    struct search *s = ctx;
+
+    s->has_unknown |= cells == NULL;
+    s->has_cut = s->has_cut || (cells != NULL && ls_weighted_text_may_be_cut(s->collation, *cells));
+}
+
+/* Returns whether the server's keys cover the unique texts of this row event whole, or may be
+ * cut. */
+static enum ls_text_keys cut_texts_of_event(const struct ls_table_traits *table,
+                                            const struct ls_row_event *e)
+{
+    const struct ls_weighted_columns *texts = &table->texts;
+    const size_t count = ls_weighted_columns_count(texts);
+    const bool rekeys =
+        count > 0 && (!e->updates || ls_update_may_change(&e->map, &e->event, texts->indexed));
+    struct search s = {};
+
+    /* A row that keeps its texts keeps its keys. But InnoDB pads a CHAR less for a foreign key, so
+     * that key is cut in another place. */
+    if (!rekeys && table->links.to_parents == LS_LINK_NONE &&
+        table->links.from_children == LS_LINK_NONE) {
+        return LS_TEXT_KEYS_WHOLE;
+    }
+    for (size_t i = 0; i < count && !s.has_cut; i++) {
+        struct ls_column_values wanted = {
+            .columns = &texts->at[i].number, .count = 1, .fn = check_text, .ctx = &s};
+
+        s.collation = texts->at[i].collation;
+        ls_row_values_each(&e->map, &e->event, &wanted);
+        if (e->updates && rekeys) {
+            wanted.of_new_rows = true;
+            ls_row_values_each(&e->map, &e->event, &wanted);
+        }
+    }
+    if (s.has_cut || (s.has_unknown && rekeys && !e->deletes)) {
+        return LS_TEXT_KEYS_CUT;
+    }
+    return s.has_unknown && e->deletes ? LS_TEXT_KEYS_FREED : LS_TEXT_KEYS_WHOLE;
+}
+
+/* ---- removals and fills ---- */
+
+/* Collects the removals and the fills of a local write-set (certification/order/fills.h). A
+ * *removal* takes away a parent's value. A *fill* adds a child of such a value without meeting the
+ * lock of a concurrent removal.
+ *
+ * Reads the columns of each foreign key from the row events. */
+
+struct collection {
+    const struct ls_fk_end *end;
+    struct ls_fill_set *set;
+};
+
+static void add_value(void *ctx, const struct ls_piece *cells)
+{
+    const struct collection *c = ctx;
+
+    ls_fill_set_add(c->set, (struct ls_parent_value){c->end->parent,
+                                                     cells != NULL ? ls_link_value(c->end, cells)
+                                                                   : LS_FILL_ANY});
+}
+
+static void collect(const struct ls_fk_end *end, const struct ls_row_event *e,
+                    struct ls_fill_set *set)
+{
+    const struct ls_column_values wanted = {.columns = end->is_parent ? end->parent_columns
+                                                                      : end->child_columns,
+                                            .count = end->count,
+                                            .of_new_rows = !end->is_parent,
+                                            .fn = add_value,
+                                            .ctx = &(struct collection){end, set}};
+
+    ls_row_values_each(&e->map, &e->event, &wanted);
+}
+
+/* Adds the removals of one row event to `removed`, and its fills to `filled`. Adds LS_FILL_ANY if
+ * the table's foreign keys cannot be read. */
+static void fill_values_of_event(const struct ls_table_traits *table, const struct ls_row_event *e,
+                                 const struct ls_table_write *write, struct ls_fill_set *removed,
+                                 struct ls_fill_set *filled)
+{
+    const bool removes = ls_write_removes_parent(table, write);
+    struct ls_fk_end *ends = NULL;
+    size_t count = 0;
+
+    if (!ls_own_session_known()) {
+        return; /* no foreign key can ever be read: the server's keys remain, as with Galera */
+    }
+    if (!removes && table->links.known && !ls_write_fills(table->links.to_parents, write)) {
+        return;
+    }
+    if (!table->links.known || !ls_foreign_keys_ends(table->name, &ends, &count)) {
+        ls_fill_set_add(
+            e->deletes ? removed : filled,
+            (struct ls_parent_value){e->deletes ? table->name : LS_FILL_ANY, LS_FILL_ANY});
+        return;
+    }
+    for (const struct ls_fk_end *end = ends; end < ends + count; end++) {
+        const bool is_repeat = end > ends && ls_fk_ends_are_alike(end, end - 1);
+
+        if (end->is_parent ? removes && !is_repeat : ls_write_fills(end->kind, write)) {
+            collect(end, e, end->is_parent ? removed : filled);
+        }
+    }
+    free(ends);
+}
+
+static bool has_written_parent(const struct ls_trx_rows *rows, const struct ls_fk_end *ends,
+                               size_t count)
+{
+    for (size_t i = 0; i < count; i++) {
+        if (!ends[i].is_parent && ls_trx_rows_have_table(rows, ends[i].parent)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Adds the removals and fills that a write-set's cascades may have made. Their rows have no events,
+ * so the values are unknown. `filled` is NULL unless a cascade may have given children new
+ * values. */
+static void fill_values_of_cascades(const struct ls_trx_rows *rows, struct ls_fill_set *removed,
+                                    struct ls_fill_set *filled)
+{
+    for (size_t t = 0; t < rows->table_count && ls_own_session_known(); t++) {
+        struct ls_fk_end *ends = NULL;
+        size_t count = 0;
+
+        if (!ls_foreign_keys_ends(rows->tables[t], &ends, &count)) {
+            ls_fill_set_add(removed, (struct ls_parent_value){rows->tables[t], LS_FILL_ANY});
+        }
+        count = has_written_parent(rows, ends, count) ? count : 0;
+        for (size_t i = 0; i < count; i++) {
+            if (ends[i].is_parent || (filled != NULL && ends[i].kind == LS_LINK_TO_MANY)) {
+                ls_fill_set_add(ends[i].is_parent ? removed : filled,
+                                (struct ls_parent_value){ends[i].parent, LS_FILL_ANY});
+            }
+        }
+        free(ends);
+    }
+}
+
+/* ---- reading ---- */
 
 static bool is_same(struct ls_piece a, struct ls_piece b)
 {
@@ -106,7 +265,7 @@ static void read_rows(const struct reading *r, const struct ls_row_event *e)
             e->updates && searched != 0 && !ls_update_may_change(&e->map, &e->event, searched),
         .skips_foreign_key_checks = e->skips_foreign_key_checks,
         .skips_unique_checks = e->skips_unique_checks,
-        .text_keys = ls_cut_texts_of_event(&t->traits, e)};
+        .text_keys = cut_texts_of_event(&t->traits, e)};
     ls_order_add(&w->order, &t->traits, &write);
     t->has_cut_text |= write.text_keys == LS_TEXT_KEYS_CUT;
     if ((r->flags & LS_WS_TRX_END) == 0) {
@@ -116,7 +275,7 @@ static void read_rows(const struct reading *r, const struct ls_row_event *e)
         t->needs.excludes_parents |= needs.excludes_parents;
         t->needs.shows_presence |= needs.shows_presence;
     }
-    ls_fill_values_of_event(&t->traits, e, &write, &r->trx->rows.removed, &w->filled);
+    fill_values_of_event(&t->traits, e, &write, &r->trx->rows.removed, &w->filled);
     if (w->filled.count > FILLS_HELD_MAX) { /* only their tables would be sent */
         ls_fill_set_finish(&w->filled, LS_FILLS_SENT_MAX);
     }
@@ -231,8 +390,8 @@ static void compare_with_others(struct ls_provider *p, const struct reading *r)
     o->unreserved = (r->flags & LS_WS_ROLLBACK) == 0 ? ls_unshared_sequence_refusal(trx) : NULL;
     w->has_cascades = (r->flags & LS_WS_PA_UNSAFE) != 0 && w->order.removes;
     if (w->has_cascades) {
-        ls_fill_values_of_cascades(&trx->rows, &trx->rows.removed,
-                                   w->changes_referenced ? &w->filled : NULL);
+        fill_values_of_cascades(&trx->rows, &trx->rows.removed,
+                                w->changes_referenced ? &w->filled : NULL);
     }
     ls_fill_set_finish(&trx->rows.removed, SIZE_MAX);
     trx->ids_seen = trx->id_tables.count > 0 ? ls_monitor_position(&p->apply_order) : 0;
@@ -242,7 +401,7 @@ static void compare_with_others(struct ls_provider *p, const struct reading *r)
 }
 
 /* Without patches the provider sees neither which rows InnoDB takes back, nor a statement's exact
- * time, by which a cascade dates the versions that it writes (cascade_times.h). */
+ * time, by which a cascade dates the versions that it writes (row_keys.h). */
 static const char *find_unseen_difference(const struct reading *r)
 {
     const struct ls_writes *w = r->writes;

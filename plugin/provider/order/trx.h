@@ -90,8 +90,8 @@ struct ls_trx_rows {
     struct ls_fill_set removed; /* owned by client/writes.c */
     bool has_secondary_reference;
     bool has_hashed;
-    bool may_have_date_mode;         /* owned by client/date_modes.c */
-    struct ls_statement_time *times; /* owned by client/cascade_times.c */
+    bool may_have_date_mode;         /* owned by client/row_settings.c */
+    struct ls_statement_time *times; /* owned by client/row_keys.c */
     size_t time_count, time_capacity;
     struct ls_trx_settings *settings; /* owned by client/row_settings.c */
     size_t settings_count;
@@ -140,7 +140,7 @@ struct ls_trx {
     uint64_t sequence; /* a hash of the one that its last key names; 0: none (client/deadlocks.c) */
     int64_t
         scan_seen; /* where it has looked for other streams (client/keyless.c); else INT64_MAX */
-    uint64_t sent_size; /* owned by client/taken_back.c, like the next three */
+    uint64_t sent_size; /* owned by client/fragment.c, like the next three */
     bool taken_back;
     bool has_sent_row;
     uint64_t early_savepoints; /* a bit for the hash of each that was sent before that row */

@@ -2,7 +2,7 @@
 #include "plugin/provider/stats/export.h"
 
 #include "plugin/provider/client/context.h"
-#include "plugin/provider/client/held_tables.h"
+#include "plugin/provider/client/locked.h"
 #include "plugin/provider/mariadb/server/abi/server.h"
 #include "plugin/provider/mariadb/server/locks/lock_waits.h"
 #include "plugin/provider/mariadb/server/locks/table_locks.h"

@@ -6,6 +6,9 @@
 
 #include "gcomm/engine/engine.h"
 #include "gcomm/engine/outsiders.h"
+#include "gcomm/wire/report.h"
+
+#include <jansson.h>
 
 struct ls_provider;
 
@@ -39,5 +42,14 @@ void ls_members_add_rows(const struct ls_members *all, struct ls_status_rows *ro
 /* A row for each node that the cluster expects and that is no member. */
 void ls_members_add_missing_rows(const struct ls_members *all, struct ls_status_rows *rows);
 void ls_members_add_outsider_rows(const struct ls_members *all, struct ls_status_rows *rows);
+
+/* ---- the table of transfers ---- */
+
+/* The status variable lockstep_transfer_table. */
+
+/* This node's SST or IST; JSON null if there is none. */
+json_t *ls_transfer_table(struct ls_provider *p);
+/* This node's, for its report to the other nodes. */
+struct ls_report_transfer ls_transfer_report(struct ls_provider *p);
 
 #endif

@@ -25,7 +25,6 @@
 #include "plugin/provider/stats/members.h"
 #include "plugin/provider/stats/proxy_checks.h"
 #include "plugin/provider/stats/rows.h"
-#include "plugin/provider/stats/transfer.h"
 #include "plugin/provider/transfer/watch.h"
 #include "plugin/provider/transparent/engine_choice.h"
 

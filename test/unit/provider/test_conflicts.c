@@ -1,7 +1,6 @@
 /* The parts of a conflict's report: the keys' clear text, the victims, the ring, the decoding of
  * keys and .frm files, and rows that stay valid JSON. */
 #include "plugin/provider/client/conflicts.h"
-#include "plugin/provider/client/victims.h"
 #include "plugin/provider/mariadb/formats/summary.h"
 #include "plugin/provider/order/key_names.h"
 #include "plugin/provider/stats/rows.h"

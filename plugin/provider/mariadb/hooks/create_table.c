@@ -2,18 +2,20 @@
  * the same function in another table. */
 #include "plugin/provider/mariadb/hooks/create_table.h"
 
-#include "plugin/provider/mariadb/hooks/failed_creation.h"
+#include "plugin/provider/mariadb/hooks/failed_statement.h"
 #include "plugin/provider/mariadb/hooks/slots.h"
 #include "plugin/provider/mariadb/server/abi/series.h"
 #include "plugin/provider/mariadb/server/abi/server.h"
 #include "plugin/provider/mariadb/server/abi/slot_table.h"
 #include "plugin/provider/mariadb/server/abi/symbols.h"
 #include "plugin/provider/mariadb/server/durability/async_replica.h"
+#include "plugin/provider/mariadb/server/schema/open_table.h"
 #include "plugin/provider/mariadb/server/session/session.h"
+#include "plugin/provider/mariadb/server/session/statement_session.h"
 #include "plugin/provider/mariadb/server/sql/local_sql.h"
+
 #include "plugin/server/constants.h"
 #include "plugin/sql/engines.h"
-
 #include "wsrep/base/assert.h"
 
 #include <stdatomic.h>
@@ -21,6 +23,45 @@
 
 static ls_server_execute *usual;
 static bool (*_Atomic interceptor)(struct ls_parsed_create *statement);
+
+/* ---- a CREATE TABLE ... SELECT that fails ---- */
+
+/* Only a statement with other rows is rolled back, because that takes longer than the drop. */
+
+static thread_local unsigned depth;
+static thread_local bool has_other_rows;
+
+/* Begins a CREATE TABLE, which end_creation() ends. A function can run another one inside it. */
+static void begin_creation(void)
+{
+    has_other_rows = depth++ > 0 && has_other_rows;
+}
+
+static void end_creation(void)
+{
+    depth--;
+}
+
+void ls_failed_creation_note_row(void)
+{
+    if (depth > 0 && !has_other_rows) {
+        has_other_rows = !ls_session_creates_table();
+    }
+}
+
+void ls_failed_creation_note_last_row(const void *handler)
+{
+    struct ls_piece name[2];
+
+    if (depth > 0 && has_other_rows && (ls_session_error() != 0 || ls_server_is_killed()) &&
+        ls_session_creates_table() && ls_statement_session_uses_toi() &&
+        ls_open_table_name(handler, name) == LS_OPEN_TABLE_PERMANENT) {
+        has_other_rows = false;
+        ls_failed_statement_roll_back_early();
+    }
+}
+
+/* ---- CREATE TABLE ---- */
 
 /* A nested statement leaves its "OK" behind, and the server sets no error for a killed statement
  * that has a result. */
@@ -32,9 +73,9 @@ static bool execute_create(void *statement, void *thd)
     if (fn == NULL) {
         return !ls_create_table_proceed(statement);
     }
-    ls_failed_creation_begin();
+    begin_creation();
     const bool ok = fn(statement);
-    ls_failed_creation_end();
+    end_creation();
     if (!ok && ls_session_error() == 0 && ls_server_is_killed()) {
         ls_symbols.report_error(LS_ER_QUERY_INTERRUPTED, "Query execution was interrupted", 0);
     }

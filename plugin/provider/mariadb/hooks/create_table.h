@@ -22,4 +22,16 @@ bool ls_create_table_can_take_innodb(const struct ls_parsed_create *statement);
  * CREATE TABLE ... SELECT, for which the server replicates a text of its own. */
 bool ls_create_table_proceed_as_innodb(struct ls_parsed_create *statement);
 
+/* ---- a CREATE TABLE ... SELECT that fails ---- */
+
+/* Takes back what a function has written for a CREATE TABLE ... SELECT that fails. InnoDB drops the
+ * new table in the statement's own transaction, and so would commit those rows, on this node only.
+ * All calls concern the statement of their thread. */
+
+/* Before InnoDB changes a row. */
+void ls_failed_creation_note_row(void);
+/* When the server has written its last row through this handler. It drops the table next, if the
+ * statement has failed. */
+void ls_failed_creation_note_last_row(const void *handler);
+
 #endif

@@ -1,7 +1,7 @@
 /* See handler.h. Each wrapper calls the users of its slot in their order. */
 #include "plugin/provider/mariadb/hooks/handler.h"
 
-#include "plugin/provider/mariadb/hooks/failed_creation.h"
+#include "plugin/provider/mariadb/hooks/create_table.h"
 #include "plugin/provider/mariadb/hooks/generated_ids.h"
 #include "plugin/provider/mariadb/hooks/handler_slots.h"
 #include "plugin/provider/mariadb/hooks/id_steps.h"
