@@ -5,7 +5,7 @@
 #include "plugin/provider/client/context.h"
 #include "plugin/provider/client/locked.h"
 #include "plugin/provider/client/row_keys.h"
-#include "plugin/provider/ddl/origin/late_conversion.h"
+#include "plugin/provider/ddl/origin/emptying.h"
 #include "plugin/provider/ddl/origin/replace.h"
 #include "plugin/provider/ddl/origin/table_fence.h"
 #include "plugin/provider/ddl/table_facts.h"
