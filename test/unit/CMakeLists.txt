@@ -120,6 +120,7 @@ ls_test(test_key_shape SOURCES certification/test_key_shape.c LINK ls_keys PkgCo
 ls_test(test_again SOURCES provider/test_again.c LINK ls_provider PkgConfig::CMOCKA)
 ls_test(test_backoff SOURCES provider/test_backoff.c LINK ls_provider PkgConfig::CMOCKA)
 ls_test(test_objections SOURCES provider/test_objections.c LINK ls_provider PkgConfig::CMOCKA)
+ls_test(test_ddl_objections SOURCES provider/test_ddl_objections.c LINK ls_provider PkgConfig::CMOCKA)
 ls_test(test_commit_plan SOURCES provider/test_commit_plan.c LINK ls_provider PkgConfig::CMOCKA)
 target_compile_definitions(test_commit_plan PRIVATE MANUAL_PAGE="${CMAKE_SOURCE_DIR}/docs/reference/single-sync.md")
 ls_test(test_fitness SOURCES provider/test_fitness.c LINK ls_provider PkgConfig::CMOCKA)

@@ -305,41 +305,22 @@ void *ls_session_settings_add_record(const void *events, size_t size, size_t *co
     return copy;
 }
 
-static bool refuse_unknown_utf8(void)
-{
-    const struct ls_server_text *own = ls_session_text();
-    bool is_mb4 = false;
-
-    return own != NULL && ls_charsets_need_mark(&(struct ls_sql_text){own->str, own->length, 0}) &&
-           !read_utf8(&is_mb4) &&
-           ls_server_fail_statement(
-               "Refused, and no node has changed. Without patches (server.patches), this node "
-               "cannot read here whether old_mode makes utf8 mean utf8mb3 or utf8mb4. Write one of "
-               "these, or send the statement on its own");
-}
-
 /* The server writes the text of a view itself, with the quotes of the sql_mode in force. And an
  * event has only one list of collations, for both parsing and execution. */
-bool ls_session_settings_refuse(void)
+void ls_session_settings_examine(const struct ls_sql_text *own, const struct ls_statement *head,
+                                 struct ls_ddl_objections *o)
 {
-    if (!ls_statement_session_is_known()) {
-        return refuse_unknown_utf8();
-    }
-    struct ls_sql_text text = ls_statement_session_text();
+    bool is_mb4 = false;
 
-    text.sql_mode = ls_statement_session_sql_mode();
-    const struct parsing parsing = parsing_of(&text);
-    if (parsing.has_other_collations && ls_charsets_may_default(&text)) {
-        return ls_server_fail_statement(
-            "Refused, and no node has changed. This node has read the character sets with the "
-            "session's character_set_collations, and the other nodes would use those of SET "
-            "STATEMENT. Use SET SESSION character_set_collations");
+    if (!ls_statement_session_is_known()) {
+        o->unpatched.lacks_utf8 = ls_charsets_need_mark(own) && !read_utf8(&is_mb4);
+        return;
     }
-    return ls_statement_parse(&text).target == LS_ON_VIEW && parsing.sql_mode != text.sql_mode &&
-           ls_server_fail_statement(
-               "Refused, and no node has changed. This node has read the view in the session's "
-               "sql_mode, and the other nodes would read it in that of SET STATEMENT. Use SET "
-               "SESSION sql_mode");
+    const struct ls_sql_text text = {own->at, own->len, ls_statement_session_sql_mode()};
+    const struct parsing parsing = parsing_of(&text);
+
+    o->sets_collations = parsing.has_other_collations && ls_charsets_may_default(&text);
+    o->sets_mode_of_view = head->target == LS_ON_VIEW && parsing.sql_mode != text.sql_mode;
 }
 
 void *ls_session_settings_attach(const void *events, size_t size, const char *zone,

@@ -4,6 +4,8 @@
 #ifndef LS_PROVIDER_DDL_SESSION_SETTINGS_H
 #define LS_PROVIDER_DDL_SESSION_SETTINGS_H
 
+#include "plugin/provider/ddl/rules/objections.h"
+#include "plugin/sql/head.h"
 #include "wsrep/api/wsrep_api.h"
 
 #include <stddef.h>
@@ -20,8 +22,9 @@ void *ls_session_settings_attach(const void *events, size_t size, const char *zo
 /* The same for the event of a CREATE TABLE ... SELECT, whose text stays. NULL: no setting can be
  * read. */
 void *ls_session_settings_add_record(const void *events, size_t size, size_t *copy_size);
-/* Returns true, with the client's error set, if no settings would give appliers the same result. */
-bool ls_session_settings_refuse(void);
+/* Objects to a client's statement if no settings would give appliers the same result. */
+void ls_session_settings_examine(const struct ls_sql_text *own, const struct ls_statement *head,
+                                 struct ls_ddl_objections *o);
 
 /* For an applier whose server is older than character_set_collations: a copy for free() whose text
  * names the collations that the origin has chosen. NULL: none is needed. */

@@ -184,16 +184,10 @@ unsigned ls_table_facts_read(const struct ls_table_name *name, enum ls_patience 
 
 /* ---- rows ---- */
 
-static thread_local struct locked {
-    bool is_read, has, lacks_lock;
-    unsigned error;
-} locked_rows, locked_gaps;
-static thread_local struct ls_survey_reading locked_copy = {.error = LS_ER_NOT_SUPPORTED_YET};
-
 /* The statement fails by itself on a table that the session has not locked. */
-static struct locked read_locked(const struct ls_table_facts *t, const char *gaps)
+static struct ls_locked_rows read_locked(const struct ls_table_facts *t, const char *gaps)
 {
-    struct locked l = {.is_read = true};
+    struct ls_locked_rows l = {.is_read = true};
     char *query = ls_existing_rows_rows_query(t, gaps), one[2];
 
     l.error = ls_nested_select(LS_EXISTING_ROWS_SETTINGS, query, one, sizeof(one));
@@ -204,40 +198,34 @@ static struct locked read_locked(const struct ls_table_facts *t, const char *gap
     return l;
 }
 
-void ls_table_facts_read_locked(const struct ls_table_facts *t, const struct ls_needs *needs)
+void ls_table_facts_read_locked(const struct ls_table_facts *t, const struct ls_needs *needs,
+                                struct ls_locked_readings *out)
 {
-    locked_rows = read_locked(t, "");
-    locked_gaps = needs->gaps[0] != '\0' ? read_locked(t, needs->gaps) : locked_rows;
-    const struct ls_needs asked = {.rows = needs->rows, .order = needs->order && locked_gaps.has};
+    out->rows = read_locked(t, "");
+    out->gaps = needs->gaps[0] != '\0' ? read_locked(t, needs->gaps) : out->rows;
+    const struct ls_needs asked = {.rows = needs->rows, .order = needs->order && out->gaps.has};
     if (needs->rows || needs->order) {
         char *query = ls_existing_rows_question(t, &asked).query;
-        locked_copy.error =
+        out->has_copy = true;
+        out->copy.error =
             ls_nested_select(LS_EXISTING_ROWS_SETTINGS, query + strlen(LS_EXISTING_ROWS_SETTINGS),
-                             locked_copy.value, sizeof(locked_copy.value));
+                             out->copy.value, sizeof(out->copy.value));
         free(query);
     }
 }
 
-const struct ls_survey_reading *ls_table_facts_locked_copy(void)
+const struct ls_survey_reading *ls_table_facts_locked_copy(const struct ls_locked_readings *locked)
 {
-    return &locked_copy;
-}
+    static const struct ls_survey_reading unread = {.error = LS_ER_NOT_SUPPORTED_YET};
 
-bool ls_table_facts_lacks_lock(void)
-{
-    return locked_rows.lacks_lock;
-}
-
-void ls_table_facts_forget_locked(void)
-{
-    locked_rows = locked_gaps = (struct locked){};
-    locked_copy.error = LS_ER_NOT_SUPPORTED_YET;
+    return locked->has_copy ? &locked->copy : &unread;
 }
 
 unsigned ls_table_facts_has_rows(const struct ls_table_facts *t, const char *gaps,
-                                 enum ls_patience patience, bool *has)
+                                 const struct ls_locked_readings *locked, enum ls_patience patience,
+                                 bool *has)
 {
-    const struct locked *l = gaps[0] != '\0' ? &locked_gaps : &locked_rows;
+    const struct ls_locked_rows *l = gaps[0] != '\0' ? &locked->gaps : &locked->rows;
 
     *has = l->has;
     if (l->is_read) {

@@ -19,21 +19,29 @@ void ls_table_facts_engine(const struct ls_table_name *name, char out[LS_ENGINE_
 /* Returns the table's indexes for ls_ignored_keys_rewrite(), in UTF-8 and for free(); or NULL. */
 char *ls_table_facts_indexes(const struct ls_table_name *name);
 
-/* gaps: as for ls_existing_rows_rows_query(). */
-unsigned ls_table_facts_has_rows(const struct ls_table_facts *t, const char *gaps,
-                                 enum ls_patience patience, bool *has);
-
 /* Whether the session has any privilege on the table. Only where it can run a nested statement. */
 bool ls_table_facts_is_visible(const struct ls_table_name *name);
 
 /* Under LOCK TABLES only the session itself can read the rows, and only where it can run a nested
- * statement (nested_sql.h). This reads them for the function above and the two below, until they
- * are forgotten. The lock keeps the answers true. */
-void ls_table_facts_read_locked(const struct ls_table_facts *t, const struct ls_needs *needs);
-/* The result of ls_existing_rows_question(), or an error if it was not read. */
-const struct ls_survey_reading *ls_table_facts_locked_copy(void);
-/* The session has locked other tables only, so its statement fails by itself. */
-bool ls_table_facts_lacks_lock(void);
-void ls_table_facts_forget_locked(void);
+ * statement (nested_sql.h). Its lock keeps these answers true. All zero: nothing was read. */
+struct ls_locked_readings {
+    struct ls_locked_rows {
+        bool is_read, has;
+        bool lacks_lock; /* the session has locked other tables only, so its statement fails */
+        unsigned error;
+    } rows, gaps;
+    bool has_copy;
+    struct ls_survey_reading copy;
+};
+
+void ls_table_facts_read_locked(const struct ls_table_facts *t, const struct ls_needs *needs,
+                                struct ls_locked_readings *out);
+/* Returns the result of ls_existing_rows_question(), or an error if it was not read. */
+const struct ls_survey_reading *ls_table_facts_locked_copy(const struct ls_locked_readings *locked);
+
+/* gaps: as for ls_existing_rows_rows_query(). */
+unsigned ls_table_facts_has_rows(const struct ls_table_facts *t, const char *gaps,
+                                 const struct ls_locked_readings *locked, enum ls_patience patience,
+                                 bool *has);
 
 #endif

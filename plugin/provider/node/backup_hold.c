@@ -30,14 +30,13 @@ bool ls_backup_hold_applies(struct ls_provider *p)
            (ls_backup_lock_is_needed() || ls_backup_lock_is_unreadable());
 }
 
+bool ls_backup_hold_may_deadlock(struct ls_provider *p)
+{
+    return lasts_for_donation(p) && !ls_public_session_holds_no_lock();
+}
+
 bool ls_backup_hold_unordered(struct ls_provider *p)
 {
-    if (lasts_for_donation(p) && !ls_public_session_holds_no_lock()) {
-        return !ls_server_fail_statement(
-            "Refused, and no node has changed. This node is sending an SST, whose backup could "
-            "wait "
-            "for this statement. Repeat it afterwards, or use another node");
-    }
     while (ls_backup_hold_applies(p) &&
            (ls_backup_lock_is_unreadable() || (held = ls_backup_lock_try()) == NULL)) {
         if (ls_server_is_killed()) {

@@ -16,8 +16,10 @@ struct ls_provider;
 void ls_backup_hold_note_donation(int64_t seqno);
 /* Whether this node is a donor whose DDL has to be held. */
 bool ls_backup_hold_applies(struct ls_provider *p);
+/* Whether this thread's client must not wait, because the backup could be waiting for its locks. */
+bool ls_backup_hold_may_deadlock(struct ls_provider *p);
 /* A client waits before its statement is ordered, so no other node waits with it. False: the client
- * was killed meanwhile, or its error is set. */
+ * was killed meanwhile. */
 bool ls_backup_hold_unordered(struct ls_provider *p);
 /* This thread is about to execute DDL that has been ordered. */
 void ls_backup_hold_ordered(struct ls_provider *p, int64_t seqno);

@@ -22,8 +22,7 @@ void ls_replica_follow(struct ls_provider *p)
     }
 }
 
-/* NULL: this node takes writes. */
-static const char *refusal(const struct ls_provider *p)
+const char *ls_replica_refusal(const struct ls_provider *p)
 {
     return ls_replica_is(p) ? "This node is a replica, and takes no writes. Nothing was committed: "
                               "write to a voter"
@@ -33,7 +32,7 @@ static const char *refusal(const struct ls_provider *p)
 /* The server replaces any other error number by its own. */
 bool ls_replica_refuses_write(const struct ls_provider *p)
 {
-    const char *why = refusal(p);
+    const char *why = ls_replica_refusal(p);
 
     if (why == NULL) {
         return false;
@@ -47,7 +46,7 @@ bool ls_replica_refuses_write(const struct ls_provider *p)
  * set. */
 bool ls_replica_refuses_commit(const struct ls_provider *p)
 {
-    const char *why = refusal(p);
+    const char *why = ls_replica_refusal(p);
 
     if (why != NULL && ls_session_creates_table()) {
         ls_server_explain_failure(why);

@@ -10,8 +10,9 @@ struct ls_provider;
 bool ls_replica_is(const struct ls_provider *p);
 /* [D] After p->cluster.config has changed. `lock` is held. */
 void ls_replica_follow(struct ls_provider *p);
-/* Before a client's TOI statement, and its write-set, is sent. True: it must not be, and the client
- * is told why. */
+/* Returns the client's error for a write, or NULL if this node takes writes. */
+const char *ls_replica_refusal(const struct ls_provider *p);
+/* Before a client writes, or its write-set is sent. True: it must not, and is told why. */
 bool ls_replica_refuses_write(const struct ls_provider *p);
 bool ls_replica_refuses_commit(const struct ls_provider *p);
 /* Whether no other member of c can have a commit that this node lacks: they are all replicas. */

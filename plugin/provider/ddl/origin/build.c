@@ -4,7 +4,6 @@
 #include "plugin/provider/ddl/build/holders.h"
 #include "plugin/provider/ddl/build/parents.h"
 #include "plugin/provider/ddl/build/work.h"
-#include "plugin/provider/ddl/origin/unsafe.h"
 #include "plugin/provider/mariadb/formats/rewrite.h"
 #include "plugin/provider/mariadb/formats/summary.h"
 #include "plugin/provider/mariadb/hooks/exempt.h"
@@ -42,7 +41,7 @@ static const char *obstacle(struct ls_provider *p, const struct ls_local_toi *t)
         .size = ls_definitions_file_size(p->server.data_dir, own.name.db, own.name.table, ".ibd"),
         .under_lock_tables = t->facts.under_lock_tables,
         .from_primary = ls_statement_session_follows_primary(),
-        .rests_on_rows = t->facts.may_become_unsafe && ls_unsafe_rests_on_rows()};
+        .rests_on_rows = t->facts.may_become_unsafe && t->rests_on_rows};
 
     ls_mutex_lock(&p->lock);
     facts.is_on = p->settings.ddl_build_ahead;

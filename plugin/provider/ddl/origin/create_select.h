@@ -1,13 +1,11 @@
-/* Refuses a CREATE TABLE ... SELECT whose table the other nodes would get only in part, or not
- * at all. */
+/* Examines a CREATE TABLE ... SELECT, whose table the other nodes might get only in part, or not at
+ * all. It is a transaction, and with OR REPLACE drops the old table long before its commit. */
 #ifndef LS_PROVIDER_DDL_ORIGIN_CREATE_SELECT_H
 #define LS_PROVIDER_DDL_ORIGIN_CREATE_SELECT_H
 
-/* `refuses` returns true, with the client's error set, on a node that takes no writes. */
-void ls_create_select_watch(bool (*refuses)(void));
+#include "plugin/provider/ddl/origin/request.h"
 
-/* Checks this thread's CREATE TABLE before it begins. Returns true, with the client's error set, if
- * it must not run. */
-bool ls_create_select_refuses(void);
+/* Finds what speaks against such a statement of a client, before it begins. */
+void ls_create_select_examine(const struct ls_ddl_hooked *s, struct ls_ddl_objections *o);
 
 #endif

@@ -1,12 +1,10 @@
 /* A dump drops each table, creates it and inserts its rows. So it may not drop a table whose writes
  * are refused, which InnoDB might not take. One that was converted before comes back as InnoDB.
- * divergence.c guards the server's own tables. */
+ * unsafe.c guards the server's own tables. */
 #include "plugin/provider/ddl/origin/emptying.h"
 
 #include "plugin/provider/ddl/table_facts.h"
-#include "plugin/provider/mariadb/formats/rewrite.h"
 #include "plugin/provider/mariadb/server/abi/server.h"
-#include "plugin/provider/mariadb/server/checks/refuse.h"
 #include "plugin/provider/mariadb/server/schema/frm_file.h"
 #include "plugin/provider/mariadb/server/session/public_session.h"
 #include "plugin/provider/mariadb/server/session/session.h"
@@ -24,7 +22,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define DROPS_KEPT 16384
+constexpr size_t DROPS_KEPT = 16384;
+static_assert(LS_LOCAL_WRITE_TEXT_SIZE <= LS_DDL_TEXT_SIZE);
 
 /* The latest drops of all connections, as hashes. A connection can change its thread. */
 static _Atomic uint64_t drops[DROPS_KEPT];
@@ -102,67 +101,51 @@ static bool exists(const struct ls_table_name *n)
                                : ls_frm_has_file(n->db, "db", "opt");
 }
 
-static bool check(const struct ls_statement *st, const wsrep_key_t *keys, size_t count)
+/* An asynchronous replica stops at a refused row, and takes it once its table is converted. */
+void ls_emptying_examine(const struct ls_ddl_request *r, struct ls_ddl_objections *o)
 {
-    char text[LS_LOCAL_WRITE_TEXT_SIZE];
-    struct ls_table_name n;
+    const struct ls_statement *st = &r->sent.head;
+    /* The further keys of a CREATE TABLE are its model and its parents. */
+    const size_t count = st->verb == LS_VERB_CREATE && r->in.key_count > 1 ? 1 : r->in.key_count;
 
-    if (st->verb == LS_VERB_CREATE && count > 1) {
-        count = 1; /* the others are its model and its parents */
+    if (r->follows_primary || !empties(st)) {
+        return;
     }
     for (size_t i = 0; i < count && ls_engine_choice_refuses_writes(); i++) {
-        (void)ls_refuse_name_of(&keys[i], &n);
-        if (is_refused(st, &n)) {
-            ls_local_write_word(n.db, n.table, LS_LOCAL_WRITE_EMPTYING, text);
-            (void)ls_server_fail_statement(text);
-            return true;
+        const struct ls_table_name *n = &r->tables[i];
+
+        if (is_refused(st, n)) {
+            ls_local_write_word(n->db, n->table, LS_LOCAL_WRITE_EMPTYING, o->emptying);
+            return;
         }
     }
     for (size_t i = 0; i < count; i++) {
-        const bool is_table = ls_refuse_name_of(&keys[i], &n);
+        const bool is_table = ls_ddl_request_table(r, i) != NULL;
 
-        if ((is_table ? st->verb == LS_VERB_DROP : st->target == LS_ON_DATABASE) && exists(&n)) {
-            note_drop(&n);
+        if ((is_table ? st->verb == LS_VERB_DROP : st->target == LS_ON_DATABASE) &&
+            exists(&r->tables[i])) {
+            note_drop(&r->tables[i]);
         }
     }
-    return false;
 }
 
-/* An asynchronous replica stops at a refused row, and takes it once its table is converted. */
-bool ls_emptying_refuses(const wsrep_key_t *keys, size_t count, wsrep_buf_t events)
-{
-    struct ls_rewrite_query query;
-
-    if (ls_statement_session_follows_primary() ||
-        !ls_rewrite_read(events.ptr, events.len, &query)) {
-        return false;
-    }
-    const struct ls_statement st = ls_statement_parse(&query.text);
-    const bool refuses = empties(&st) && check(&st, keys, count);
-
-    free(query.memory);
-    return refuses;
-}
-
-#define ALTER_SIZE (4 * LS_TABLE_NAME_SIZE + 256)
-
-static thread_local struct {
-    char alter[ALTER_SIZE]; /* empty: none is planned */
-    struct ls_table_name table;
-} plan;
+/* ---- a conversion after the statement ---- */
 
 /* The name is spelt as in the statement, and so in the session's character set and sql_mode. */
-bool ls_late_conversion_plan(const struct ls_statement *st, const struct ls_table_name *n)
+bool ls_late_conversion_plan(struct ls_ddl_request *r)
 {
     const struct ls_public_session *session = ls_public_session();
-    const struct ls_lexer *db = &st->object.db, *name = &st->object.name;
+    const struct ls_lexer *db = &r->sent.head.object.db, *name = &r->sent.head.object.name;
+    const struct ls_table_name *n = ls_ddl_request_table(r, 0);
+    struct ls_ddl_late_conversion *plan = &r->outer.late_conversion;
 
-    if (session == NULL || !session->was_queried || name->size == 0 ||
-        ls_frm_has_file(n->db, n->table, "frm") || !ls_emptying_has_dropped(n)) {
+    if (r->sent.head.verb != LS_VERB_CREATE || n == NULL || session == NULL ||
+        !session->was_queried || name->size == 0 || ls_frm_has_file(n->db, n->table, "frm") ||
+        !ls_emptying_has_dropped(n)) {
         return false;
     }
-    plan.table = *n;
-    snprintf(plan.alter, sizeof(plan.alter), "ALTER TABLE %.*s%s%.*s " LS_ENGINES_CLAUSES,
+    plan->table = *n;
+    snprintf(plan->alter, sizeof(plan->alter), "ALTER TABLE %.*s%s%.*s " LS_ENGINES_CLAUSES,
              (int)db->size, db->size > 0 ? db->at : "", db->size > 0 ? "." : "", (int)name->size,
              name->at);
     return true;
@@ -171,12 +154,14 @@ bool ls_late_conversion_plan(const struct ls_statement *st, const struct ls_tabl
 /* The statement's own queries end while its session is open. */
 void ls_late_conversion_run(void)
 {
-    if (plan.alter[0] == '\0' || ls_public_session() != NULL) {
+    struct ls_ddl_late_conversion *plan = &ls_ddl_request()->outer.late_conversion;
+
+    if (plan->alter[0] == '\0' || ls_public_session() != NULL) {
         return;
     }
-    const typeof(plan) due = plan;
+    const struct ls_ddl_late_conversion due = *plan;
 
-    plan.alter[0] = '\0';
+    plan->alter[0] = '\0';
     if (ls_session_error() != 0 || !ls_frm_has_file(due.table.db, due.table.table, "frm")) {
         return;
     }

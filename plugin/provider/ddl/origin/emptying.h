@@ -3,13 +3,10 @@
 #ifndef LS_PROVIDER_DDL_ORIGIN_EMPTYING_H
 #define LS_PROVIDER_DDL_ORIGIN_EMPTYING_H
 
-#include "plugin/sql/statement.h"
+#include "plugin/provider/ddl/origin/request.h"
 
-#include "wsrep/api/wsrep_api.h"
-
-/* Checks a TOI statement by its keys and events, and notes what it drops. True: it is refused, and
- * the client's error is set. */
-bool ls_emptying_refuses(const wsrep_key_t *keys, size_t count, wsrep_buf_t events);
+/* Objects to a TOI statement that would do so, or else notes what it drops. */
+void ls_emptying_examine(const struct ls_ddl_request *r, struct ls_ddl_objections *o);
 
 /* Whether the connection has dropped a table of this name, or its database. Its new table is then
  * converted, and a dump's keeps its AUTO partitions, because a refusal would leave none. */
@@ -18,11 +15,10 @@ bool ls_emptying_has_dropped(const struct ls_table_name *t);
 /* Lets a dump create a MyISAM, Aria or MEMORY table again that it has just dropped, on a node that
  * cannot reword the statement. A refusal would leave no table. All nodes create it as it is, and
  * the session converts the empty table to InnoDB before its next statement. If InnoDB cannot take
- * the definition, the table keeps its engine, and its rows are refused. */
-
-/* Returns whether this thread's CREATE TABLE of `n` is such a one, and then plans the conversion.
- */
-bool ls_late_conversion_plan(const struct ls_statement *st, const struct ls_table_name *n);
+ * the definition, the table keeps its engine, and its rows are refused.
+ *
+ * Returns whether the request is such a CREATE TABLE, and then plans the conversion. */
+bool ls_late_conversion_plan(struct ls_ddl_request *r);
 /* Carries that plan out. Call it when a statement has ended. */
 void ls_late_conversion_run(void);
 

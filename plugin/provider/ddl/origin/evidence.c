@@ -8,7 +8,6 @@
 #include "plugin/provider/mariadb/server/abi/server.h"
 #include "plugin/provider/mariadb/server/checks/accounts.h"
 #include "plugin/provider/mariadb/server/checks/refuse.h"
-#include "plugin/provider/mariadb/server/checks/temporary.h"
 #include "plugin/provider/mariadb/server/session/public_session.h"
 #include "plugin/provider/mariadb/server/session/session.h"
 #include "plugin/provider/mariadb/server/session/statement_session.h"
@@ -43,13 +42,6 @@ static void read_tables(const struct ls_provider *p, struct ls_local_toi *t)
     t->facts.uses_other_engine = d.has_own_rows || asks_for_other_engine();
 }
 
-static bool drops_tables(void)
-{
-    const struct ls_server_text *text = ls_session_text();
-
-    return text != NULL && ls_statement_drops_tables(text->str, text->length);
-}
-
 /* The server refuses to change a log table while it logs there, which each node decides itself. */
 static bool names_log_table(const struct ls_local_toi *t)
 {
@@ -57,18 +49,17 @@ static bool names_log_table(const struct ls_local_toi *t)
                                ls_note_names(t->note, t->note_size, "mysql", "slow_log").table);
 }
 
-void ls_evidence_before(struct ls_provider *p, const wsrep_key_t *keys, size_t count,
-                        bool may_become_unsafe, struct ls_local_toi *t)
+void ls_evidence_before(struct ls_provider *p, struct ls_ddl_request *r)
 {
-    const enum ls_command command = ls_session_command();
+    const enum ls_command command = r->command;
+    struct ls_local_toi *t = &r->toi;
     struct ls_ddl_facts *f = &t->facts;
 
-    *t = (struct ls_local_toi){.facts = {.command = command,
-                                         .under_lock_tables = ls_server_holds_table_locks(),
-                                         .has_only_text = ls_public_session() != NULL,
-                                         .may_become_unsafe = may_become_unsafe},
-                               .statement = ls_session_statement(),
-                               .follows_error = ls_session_error() != 0};
+    f->command = command;
+    f->under_lock_tables = r->holds_table_locks;
+    f->has_only_text = ls_public_session() != NULL;
+    t->statement = ls_session_statement();
+    t->follows_error = ls_session_error() != 0;
     if (command == LS_COMMAND_ALTER_TABLE) {
         t->shared_text = ls_session_shared_text();
         f->limits_algorithm = t->shared_text != NULL || ls_session_limits_alter();
@@ -76,22 +67,27 @@ void ls_evidence_before(struct ls_provider *p, const wsrep_key_t *keys, size_t c
         f->exchanges = ls_refuse_exchanges();
     }
     f->may_be_stale = command == LS_COMMAND_CREATE_TABLE && ls_refuse_may_be_like();
-    if (ls_temporary_use_of(keys, count) == LS_TEMPORARY_ONLY) {
+    if (r->temporary == LS_TEMPORARY_ONLY) {
         t->is_private = true;
         t->shared_text = ls_strdup(LS_STATEMENT_NOTHING);
     }
     if (ls_server_has_tables()) { /* an unknown command is never repeated */
-        t->note = ls_note_make(keys, count, (uint8_t)ls_ddl_repeat_of(f), &t->note_size);
+        t->note =
+            ls_note_make(r->in.keys, r->in.key_count, (uint8_t)ls_ddl_repeat_of(f), &t->note_size);
     }
     if (command == LS_COMMAND_CREATE_TABLE || command == LS_COMMAND_ALTER_TABLE ||
         command == LS_COMMAND_MAINTAIN || command == LS_COMMAND_TRUNCATE ||
-        command == LS_COMMAND_RENAME_TABLE || (command == LS_COMMAND_PLAIN && drops_tables())) {
+        command == LS_COMMAND_RENAME_TABLE ||
+        (command == LS_COMMAND_PLAIN &&
+         ls_statement_drops_tables(r->own.text.at, r->own.text.len))) {
         read_tables(p, t);
     }
     t->flags = ls_ddl_needs_holding(f) || (command != LS_COMMAND_UNKNOWN && names_log_table(t)) ||
-                       ls_origin_passwords_secrecy() != LS_SECRECY_NONE
+                       r->passwords.found.secrecy != LS_SECRECY_NONE
                    ? LS_DDL_FLAGS_HELD
                    : LS_WS_PROMPT;
+    t->run.note = (wsrep_buf_t){t->note, t->note_size};
+    t->run.events = r->events;
 }
 
 static enum ls_ddl_change change_of(const struct ls_provider *p, const struct ls_local_toi *t)
@@ -138,10 +134,10 @@ static bool has_failed_locally(const struct ls_provider *p, const struct ls_loca
 
 /* The same for a statement that may have a password. The other nodes would log its text, or accept
  * the hash of a password that was rejected here. */
-static bool has_failed_with_secret(const struct ls_provider *p, const struct ls_local_toi *t,
+static bool has_failed_with_secret(const struct ls_provider *p, const struct ls_ddl_request *r,
                                    unsigned error)
 {
-    const enum ls_secrecy secrecy = ls_origin_passwords_secrecy();
+    const enum ls_secrecy secrecy = r->passwords.found.secrecy;
     const bool is_of_object = ls_refusal_is_of_existence(error) ||
                               error == LS_ER_PASSWORD_NO_MATCH ||
                               error == LS_ER_CANT_CREATE_FEDERATED_TABLE;
@@ -149,16 +145,18 @@ static bool has_failed_with_secret(const struct ls_provider *p, const struct ls_
     return ((secrecy == LS_SECRECY_SINGLE && is_of_object) ||
             ((secrecy == LS_SECRECY_SINGLE || secrecy == LS_SECRECY_GRANT) &&
              ls_refusal_is_of_password(error))) &&
-           change_of(p, t) == LS_CHANGE_NOTHING;
+           change_of(p, &r->toi) == LS_CHANGE_NOTHING;
 }
 
-struct ls_ddl_ending ls_evidence_after(struct ls_provider *p, const struct ls_local_toi *t,
+struct ls_ddl_ending ls_evidence_after(struct ls_provider *p, const struct ls_ddl_request *r,
                                        const wsrep_buf_t *error)
 {
+    const struct ls_local_toi *t = &r->toi;
+
     if (t->is_private || t->follows_error) {
         return (struct ls_ddl_ending){.unsure = true};
     }
-    const unsigned shared = ls_origin_passwords_shared_error(ls_session_error());
+    const unsigned shared = ls_origin_passwords_shared_error(&r->passwords, ls_session_error());
     struct ls_ddl_ending e = {.error = ls_accounts_end_statement(shared),
                               .passed = error != NULL && error->len > 0,
                               .killed = ls_server_kill_error() != 0};
@@ -171,14 +169,14 @@ struct ls_ddl_ending ls_evidence_after(struct ls_provider *p, const struct ls_lo
         return e;
     }
     const enum ls_hidden_rejection hidden =
-        e.error == 0 ? ls_origin_passwords_hidden_rejection() : LS_REJECTION_NONE;
+        e.error == 0 ? ls_origin_passwords_hidden_rejection(&r->passwords) : LS_REJECTION_NONE;
     if (hidden != LS_REJECTION_NONE) {
         e.refused = true;
         e.change = hidden == LS_REJECTION_HIDDEN ? LS_CHANGE_NOTHING : LS_CHANGE_UNKNOWN;
         return e;
     }
     e.refused = refusal == LS_REFUSAL_SESSION ||
-                (held && (refusal == LS_REFUSAL_METHOD || has_failed_with_secret(p, t, e.error) ||
+                (held && (refusal == LS_REFUSAL_METHOD || has_failed_with_secret(p, r, e.error) ||
                           (t->facts.has_only_text && e.killed) ||
                           (e.error != 0 && has_failed_locally(p, t, e.error))));
     if (ls_refusal_is_of_function_body(e.error) && ls_accounts_may_have_changed()) {

@@ -4,28 +4,15 @@
 #define LS_PROVIDER_DDL_ORIGIN_EVIDENCE_H
 
 #include "plugin/provider/ddl/driver.h"
+#include "plugin/provider/ddl/origin/request.h"
 
 /* The write-set flags of a statement that waits for its clearance (rule 29). */
 #define LS_DDL_FLAGS_HELD (LS_WS_HELD | LS_WS_CONFIRMS | LS_WS_PROMPT)
 
-struct ls_local_toi {
-    struct ls_ddl_facts facts;
-    const void *statement; /* only to be compared */
-    uint32_t flags;        /* for its write-set */
-    void *note;            /* for free(); NULL: the server does not expose its command */
-    size_t note_size;
-    char *shared_text; /* what the other nodes execute, for free(); NULL: the same statement */
-    bool is_private;   /* it changes temporary tables only */
-    /* The session has an error already, which hides the statement's own. The server drops a
-     * one-time event so after its body has failed. */
-    bool follows_error;
-    struct ls_ddl_run run;
-};
-
-void ls_evidence_before(struct ls_provider *p, const wsrep_key_t *keys, size_t count,
-                        bool may_become_unsafe, struct ls_local_toi *t);
+/* Completes r->toi, once unsafe.h has examined the statement. */
+void ls_evidence_before(struct ls_provider *p, struct ls_ddl_request *r);
 /* error: what the server has passed to the provider. */
-struct ls_ddl_ending ls_evidence_after(struct ls_provider *p, const struct ls_local_toi *t,
+struct ls_ddl_ending ls_evidence_after(struct ls_provider *p, const struct ls_ddl_request *r,
                                        const wsrep_buf_t *error);
 
 #endif

@@ -1,16 +1,23 @@
 /* See examine.h. */
 #include "plugin/provider/ddl/origin/examine.h"
 
+#include "plugin/provider/apply/retry.h"
 #include "plugin/provider/client/changed_settings.h"
+#include "plugin/provider/ddl/build/guard.h"
+#include "plugin/provider/ddl/origin/build.h"
 #include "plugin/provider/ddl/origin/emptying.h"
+#include "plugin/provider/ddl/origin/evidence.h"
+#include "plugin/provider/ddl/origin/passwords.h"
 #include "plugin/provider/ddl/origin/to_innodb.h"
 #include "plugin/provider/ddl/origin/unsafe.h"
 #include "plugin/provider/ddl/rules/conversion.h"
+#include "plugin/provider/ddl/session_settings.h"
 #include "plugin/provider/ddl/unread_views.h"
 #include "plugin/provider/mariadb/abilities.h"
 #include "plugin/provider/mariadb/formats/rewrite.h"
 #include "plugin/provider/mariadb/hooks/parsed.h"
 #include "plugin/provider/mariadb/server/abi/server.h"
+#include "plugin/provider/mariadb/server/applier/edited_events.h"
 #include "plugin/provider/mariadb/server/checks/refuse.h"
 #include "plugin/provider/mariadb/server/schema/frm_file.h"
 #include "plugin/provider/mariadb/server/schema/objects.h"
@@ -23,10 +30,12 @@
 #include "plugin/provider/mariadb/server/session/statement_session.h"
 #include "plugin/provider/mariadb/server/session/variable_list.h"
 #include "plugin/provider/mariadb/server/sql/local_sql.h"
-#include "plugin/provider/mariadb/server/sql/nested_sql.h"
 #include "plugin/provider/mariadb/server/sql/own_session.h"
 #include "plugin/provider/mariadb/server/transparent/transparent.h"
 #include "plugin/provider/node/abilities.h"
+#include "plugin/provider/node/node.h"
+#include "plugin/provider/node/replica.h"
+#include "plugin/provider/node/state.h"
 #include "plugin/provider/transparent/engine_choice.h"
 #include "plugin/provider/transparent/event_statements.h"
 #include "plugin/sql/assignments.h"
@@ -35,29 +44,26 @@
 #include "plugin/sql/engines.h"
 #include "plugin/sql/rewrite.h"
 
+#include "wsrep/base/text.h"
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
 
-/* See parse_mode.h. An event can have one sql_mode for its parser, and another in SET STATEMENT. No
- * other setting can be sent twice. */
+constexpr size_t QUERY_SIZE = 4 * LS_SQL_LITERAL_SIZE + 128;
+static_assert(LS_REFUSE_REASON_SIZE <= LS_DDL_TEXT_SIZE);
 
-#define REASON_SIZE 512
-
-static bool refuse(const struct ls_parser_change *c, enum ls_parser_variable v)
+static bool objects(const struct ls_ddl_objections *o)
 {
-    char reason[REASON_SIZE];
-
-    snprintf(reason, sizeof(reason),
-             "Refused, and no node has changed. The statement %s prepared under another %s, and "
-             "the other nodes would read it differently. Prepare it again just before EXECUTE, or "
-             "use EXECUTE IMMEDIATE",
-             c->parsed.is_known && c->executed.is_known ? "was" : "may have been",
-             ls_parser_variable_name(v));
-    ls_server_fail_statement(reason);
-    return false;
+    return ls_ddl_judge(o).status != WSREP_OK;
 }
+
+static bool is_held(const struct ls_ddl_request *r)
+{
+    return (r->toi.flags & LS_WS_HELD) != 0;
+}
+
+/* ---- a prepared statement ---- */
 
 static bool find_change(struct ls_parser_change *out)
 {
@@ -67,74 +73,85 @@ static bool find_change(struct ls_parser_change *out)
            (ls_audited_parser_find(out) || ls_prepared_find(ls_parsed_find(connection), out));
 }
 
-bool ls_parse_mode_restore(wsrep_buf_t *events, struct ls_parse_mode *out)
+/* Makes the other nodes read it as this one has, which may have been under other settings than the
+ * server sends with it. An event can have one sql_mode for its parser, and another in SET
+ * STATEMENT. No other setting can be sent twice. */
+static void restore_parse_mode(struct ls_ddl_request *r, struct ls_ddl_objections *o)
 {
+    const struct ls_sql_text sent = r->sent.text;
     struct ls_parser_change change;
-    struct ls_rewrite_query q;
     size_t len = 0;
 
-    *out = (struct ls_parse_mode){};
-    if (!find_change(&change) || !ls_rewrite_read(events->ptr, events->len, &q)) {
-        return true;
+    if (!find_change(&change) || !r->sent.is_known) {
+        return;
     }
     char *own = ls_client_text(&len);
     const struct ls_sql_text text =
-        own != NULL ? (struct ls_sql_text){own, len, q.text.sql_mode} : q.text;
+        own != NULL ? (struct ls_sql_text){own, len, sent.sql_mode} : sent;
     /* The server writes the text of a view or a stored program itself, for the mode in force. */
-    const bool can_send = change.parsed.is_known && own != NULL && len == q.text.len &&
-                          memcmp(own, q.text.at, len) == 0;
+    const bool can_send =
+        change.parsed.is_known && own != NULL && len == sent.len && memcmp(own, sent.at, len) == 0;
     const uint64_t mode = change.parsed.of[LS_PARSER_SQL_MODE];
-    bool ok = true;
 
-    change.executed.of[LS_PARSER_SQL_MODE] = q.text.sql_mode;
-    for (enum ls_parser_variable v = 0; ok && v < LS_PARSER_VARIABLES; v++) {
-        ok = (v == LS_PARSER_SQL_MODE && can_send) ||
-             !ls_parser_change_matters(&change, v, &text) || refuse(&change, v);
-    }
-    if (ok && can_send && mode != q.text.sql_mode) {
-        out->mode_in_force = q.text.sql_mode;
-        out->events = ls_rewrite_sql_mode(events->ptr, events->len, mode, &len);
-        *events = (wsrep_buf_t){out->events, len};
+    change.executed.of[LS_PARSER_SQL_MODE] = sent.sql_mode;
+    for (enum ls_parser_variable v = 0; o->prepared_under == NULL && v < LS_PARSER_VARIABLES; v++) {
+        if (!(v == LS_PARSER_SQL_MODE && can_send) && ls_parser_change_matters(&change, v, &text)) {
+            o->prepared_under = ls_parser_variable_name(v);
+            o->is_surely_prepared_so = change.parsed.is_known && change.executed.is_known;
+        }
     }
     free(own);
-    free(q.memory);
-    return ok;
+    if (o->prepared_under == NULL && can_send && mode != sent.sql_mode) {
+        void *events = ls_rewrite_sql_mode(r->events.ptr, r->events.len, mode, &len);
+
+        r->restores_mode = true;
+        r->mode_in_force = sent.sql_mode;
+        ls_ddl_request_replace_events(r, events, len);
+    }
 }
 
-#define TEXT_SIZE 512
-#define UNPATCHED "Refused, and no node has changed. Without patches (server.patches), this node "
-
-static bool writes_other_engine(const wsrep_key_t *keys, size_t count)
+struct ls_ddl_objections ls_examine_arrival(struct ls_provider *p, struct ls_ddl_request *r)
 {
-    struct ls_table_name n;
+    struct ls_ddl_objections o = {.replica = ls_replica_refusal(p)};
+
+    if (r->in.first == 0) {
+        restore_parse_mode(r, &o);
+        ls_origin_passwords_begin(r);
+    }
+    return o;
+}
+
+/* ---- a session that a node without patches cannot read (public_session.h) ---- */
+
+static bool read_frm(const struct ls_table_name *n, struct ls_frm *out)
+{
+    return n != NULL && ls_frm_read(n->db, n->table, 0, out);
+}
+
+static bool writes_other_engine(const struct ls_ddl_request *r)
+{
     struct ls_frm frm;
 
-    return count == 0 || !ls_refuse_name_of(&keys[0], &n) || !ls_frm_read(n.db, n.table, 0, &frm) ||
-           (frm.traits & LS_TRAIT_INNODB) == 0;
+    return !read_frm(ls_ddl_request_table(r, 0), &frm) || (frm.traits & LS_TRAIT_INNODB) == 0;
 }
 
 /* MariaDB 11.2 has brought both the online copy and that variable. The copy keeps the rows that a
  * partitioned table's writers roll back. */
-static bool may_copy_partitions_online(const struct ls_statement *st, const wsrep_key_t *keys,
-                                       size_t count)
+static bool may_copy_partitions_online(const struct ls_ddl_request *r)
 {
-    struct ls_table_name n;
     struct ls_frm frm;
 
-    return ls_public_session_value("character_set_collations") != NULL && count > 0 &&
-           ls_command_may_copy_online(st) &&
-           ls_refuse_name_of(ls_divergence_table_key(keys, count), &n) &&
-           ls_frm_read(n.db, n.table, 0, &frm) && frm.has_innodb_partitions;
+    return ls_public_session_value("character_set_collations") != NULL &&
+           ls_command_may_copy_online(&r->sent.head) && read_frm(ls_ddl_request_altered(r), &frm) &&
+           frm.has_innodb_partitions;
 }
 
-static bool has_fulltext_index(const wsrep_key_t *keys, size_t count)
+static bool has_fulltext_index(const struct ls_ddl_request *r)
 {
-    for (size_t i = 0; i < count; i++) {
-        struct ls_table_name n;
+    for (size_t i = 0; i < r->in.key_count; i++) {
         struct ls_frm frm;
 
-        if (ls_refuse_name_of(&keys[i], &n) && ls_frm_read(n.db, n.table, 0, &frm) &&
-            (frm.traits & LS_TRAIT_FULLTEXT) != 0) {
+        if (read_frm(ls_ddl_request_table(r, i), &frm) && (frm.traits & LS_TRAIT_FULLTEXT) != 0) {
             return true;
         }
     }
@@ -142,97 +159,63 @@ static bool has_fulltext_index(const wsrep_key_t *keys, size_t count)
 }
 
 /* The server writes the text of a view itself, without the client's SET STATEMENT. */
-static bool is_parsed_differently(const struct ls_public_session *s, const struct ls_statement *st)
+static bool is_parsed_differently(const struct ls_ddl_request *r)
 {
-    if (st->target == LS_ON_VIEW && st->verb != LS_VERB_DROP && s->text.str != NULL) {
-        const struct ls_statement sent = ls_statement_of(s->text.str, s->text.length);
+    const struct ls_statement *st = &r->sent.head;
 
-        return ls_command_changes_parsing(&sent);
+    if (st->target == LS_ON_VIEW && st->verb != LS_VERB_DROP && r->own.is_known) {
+        return ls_command_changes_parsing(&r->own.head);
     }
     return (ls_command_takes_settings(st) || st->target == LS_ON_DATABASE) &&
            ls_command_changes_parsing(st);
 }
 
-static const char *find_reason(const struct ls_public_session *s, const struct ls_rewrite_query *q,
-                               const wsrep_key_t *keys, size_t count, bool has_printed_model)
-{
-    const struct ls_statement st = ls_statement_parse(&q->text);
-
-    if (s->command == LS_COMMAND_ROWS && writes_other_engine(keys, count)) {
-        return "cannot send the session of a write to MyISAM or Aria. Convert the table to InnoDB";
-    }
-    if (ls_command_names_own_account(&q->text)) {
-        return "cannot tell the other nodes who CURRENT_USER or CURRENT_ROLE is. Write its name";
-    }
-    if (ls_command_sets_own_password(&st) && q->session.user[0] == '\0') {
-        return "cannot tell the other nodes whose password that is. Use SET PASSWORD FOR";
-    }
-    if (ls_server_holds_table_locks() &&
-        (ls_command_takes_settings(&st) ||
-         (ls_command_recreates(&st) && has_fulltext_index(keys, count)))) {
-        return "cannot read the settings of a session that holds LOCK TABLES. UNLOCK TABLES first";
-    }
-    if (is_parsed_differently(s, &st) && !has_printed_model) {
-        return "cannot read the mode in which it has parsed the statement. Use SET SESSION in "
-               "place of SET STATEMENT";
-    }
-    if (may_copy_partitions_online(&st, keys, count)) {
-        return "cannot keep writers out of a partitioned table that is copied. Add LOCK=SHARED";
-    }
-    if (ls_command_takes_settings(&st) && ls_own_session_known() && s->variable_count == 0 &&
-        s->error == 0) {
-        return "cannot read the session's settings here. Send the statement on its own";
-    }
-    return NULL;
-}
-
-bool ls_unknown_session_refuses(const wsrep_key_t *keys, size_t count, wsrep_buf_t events)
+static void examine_unpatched(struct ls_provider *p, struct ls_ddl_request *r,
+                              struct ls_ddl_objections *o)
 {
     const struct ls_public_session *s = ls_public_session();
-    struct ls_rewrite_query q;
-    char text[TEXT_SIZE];
+    const struct ls_statement *st = &r->sent.head;
 
-    if (s == NULL || !ls_rewrite_read(events.ptr, events.len, &q)) {
-        return false;
+    if (s == NULL) {
+        return;
     }
-    const char *reason =
-        find_reason(s, &q, keys, count, ls_rewrite_has_prelude(events.ptr, events.len));
-    free(q.memory);
-    if (reason != NULL) {
-        snprintf(text, sizeof(text), UNPATCHED "%s", reason);
-    } else if (s->error != 0) {
-        snprintf(text, sizeof(text),
-                 UNPATCHED "reads the session's settings by SQL, which has failed with error %u. "
-                           "Repeat the statement in a new session",
-                 s->error);
-    } else {
-        return false;
-    }
-    return ls_server_fail_statement(text);
+    o->unpatched.writes_other_engine = s->command == LS_COMMAND_ROWS && writes_other_engine(r);
+    o->unpatched.names_own_account = ls_command_names_own_account(&r->sent.text);
+    o->unpatched.sets_own_password = ls_command_sets_own_password(st) && r->query.user[0] == '\0';
+    o->unpatched.holds_table_locks =
+        r->holds_table_locks &&
+        (ls_command_takes_settings(st) || (ls_command_recreates(st) && has_fulltext_index(r)));
+    o->unpatched.is_parsed_differently =
+        is_parsed_differently(r) && !ls_rewrite_has_prelude(r->events.ptr, r->events.len);
+    o->unpatched.may_copy_partitions_online = may_copy_partitions_online(r);
+    o->unpatched.lacks_settings = ls_command_takes_settings(st) && ls_own_session_known() &&
+                                  s->variable_count == 0 && s->error == 0;
+    o->unpatched.query_error = s->error;
 }
 
-/* Only these two can take long, and the server checks their account before that work. */
-bool ls_unknown_session_may_fail_late(void)
+/* Only ALTER TABLE and its like can take long, and the server checks their account before that
+ * work. */
+bool ls_examine_may_fail_late(const struct ls_ddl_request *r)
 {
     const struct ls_public_session *s = ls_public_session();
 
-    return s != NULL &&
-           (!s->was_queried || s->has_time_limit ||
-            (s->command != LS_COMMAND_ALTER_TABLE && s->command != LS_COMMAND_MAINTAIN));
+    return r->passwords.found.count > 0 ||
+           (s != NULL &&
+            (!s->was_queried || s->has_time_limit ||
+             (s->command != LS_COMMAND_ALTER_TABLE && s->command != LS_COMMAND_MAINTAIN)));
 }
 
-/* Gets the client's text. Returns whether its statement stores a path on this server. */
-static bool stores_path(struct ls_sql_text *text)
-{
-    const struct ls_server_text *sent = ls_session_text();
+/* ---- settings ---- */
 
-    if (sent == NULL || sent->str == NULL) {
-        return false;
-    }
-    *text = (struct ls_sql_text){sent->str, sent->length, 0};
-    const struct ls_statement st = ls_statement_parse(text);
-    return ls_settings_stores_path(&st) &&
+static bool stores_path(const struct ls_ddl_request *r)
+{
+    return ls_settings_stores_path(&r->own.head) &&
            ls_variables_find(ls_variables_list(), LS_SETTINGS_PATH) != NULL;
+}
+
+char *ls_examine_path_to_send(const struct ls_ddl_request *r)
+{
+    return ls_public_session() != NULL && stores_path(r) ? ls_changed_settings_path() : NULL;
 }
 
 static void note_path(void *is_set, const struct ls_lexer *name, enum ls_assignment_scope scope)
@@ -241,65 +224,105 @@ static void note_path(void *is_set, const struct ls_lexer *name, enum ls_assignm
 }
 
 /* Under SET STATEMENT the server finds routines by the session's path, and stores the other one. */
-bool ls_stored_path_refuses(void)
+static void examine_settings(struct ls_provider *p, struct ls_ddl_request *r,
+                             struct ls_ddl_objections *o)
 {
-    struct ls_sql_text text;
-    bool is_set = false;
+    if (stores_path(r)) {
+        char *path = ls_examine_path_to_send(r);
 
-    if (!stores_path(&text)) {
-        return false;
+        ls_assignments_each(&r->own.text, true, note_path, &o->sets_path);
+        o->unpatched.lacks_path = ls_public_session() != NULL && path == NULL;
+        free(path);
     }
-    ls_assignments_each(&text, true, note_path, &is_set);
-    if (is_set) {
-        return ls_server_fail_statement(
-            "Refused, and no node has changed. This node has looked for routines in the session's "
-            "path, and the other nodes would use that of SET STATEMENT. Use SET SESSION path");
-    }
-    if (ls_public_session() == NULL) {
-        return false;
-    }
-    char *path = ls_changed_settings_path();
-    const bool is_known = path != NULL;
-    free(path);
-    return !is_known &&
-           ls_server_fail_statement(
-               "Refused, and no node has changed. Without patches (server.patches), this node has "
-               "not been able to read the session's new path. Send the statement on its own, "
-               "outside LOCK TABLES");
+    ls_session_settings_examine(&r->own.text, &r->own.head, o);
 }
 
-char *ls_stored_path_to_send(void)
-{
-    struct ls_sql_text text;
+/* ---- what the server would refuse only after the statement was ordered ---- */
 
-    return ls_public_session() != NULL && stores_path(&text) ? ls_changed_settings_path() : NULL;
+/* The statement would fail on this node alone, which would then have to leave. */
+static void examine_files(struct ls_provider *p, struct ls_ddl_request *r,
+                          struct ls_ddl_objections *o)
+{
+    struct ls_error err = {};
+
+    if (ls_retry_lacks_files(p, &r->toi.run, &err)) {
+        (void)ls_error_wrap(&err, LS_E_IO,
+                            "Not executed on any node. Use another node, or remove the cause");
+        ls_text_copy(o->lacks_files, sizeof(o->lacks_files), err.text);
+    }
 }
 
-#define REFUSED "Refused, and no node has changed. "
-#define LACKS "lacks a patch for that (see lockstepctl status)"
-
-static bool refuses_for_member(struct ls_provider *p, struct ls_piece events)
+static void examine_late_checks(struct ls_provider *p, struct ls_ddl_request *r,
+                                struct ls_ddl_objections *o)
 {
-    struct ls_lacking_member m;
-    char text[TEXT_SIZE];
-
-    if (!ls_node_abilities_find_lacking(p, ls_abilities_needed(events), &m)) {
-        return false;
+    if (!r->own.is_known) {
+        return;
     }
-    if (m.abilities == 0) {
-        snprintf(text, sizeof(text),
-                 REFUSED "Node %.64s has not reported whether its server can apply this statement. "
-                         "Check that node, and try again",
-                 m.name);
-    } else {
-        const struct ls_ability_text *a = ls_ability_first(m.abilities);
-
-        snprintf(text, sizeof(text), REFUSED "The server of %.64s cannot %s: it " LACKS ". %s",
-                 m.name, a->lack, a->without);
+    (void)ls_refuse_lacks_lock(r->in.keys, r->in.key_count, is_held(r), o->lacks_lock);
+    o->mixes_temporary = r->temporary == LS_TEMPORARY_MIXED;
+    o->sends_part_of_model = ls_temporary_is_sent_in_part(r->events.ptr, r->events.len);
+    if (ls_session_creates_table()) {
+        o->misread_model =
+            ls_generated_table_check_model((struct ls_piece){r->events.ptr, r->events.len});
     }
-    (void)ls_server_fail_statement(text);
-    return true;
+    o->exchanges_in_transaction =
+        ls_server_autocommit_is_off() && ls_statement_exchanges(r->own.text.at, r->own.text.len);
 }
+
+/* ---- the steps before the order ---- */
+
+typedef void step(struct ls_provider *p, struct ls_ddl_request *r, struct ls_ddl_objections *o);
+
+static void read_session(struct ls_provider *p, struct ls_ddl_request *r,
+                         struct ls_ddl_objections *o)
+{
+    ls_ddl_request_read_session(r);
+}
+
+static void hash_passwords(struct ls_provider *p, struct ls_ddl_request *r,
+                           struct ls_ddl_objections *o)
+{
+    ls_origin_passwords_hash(r, o);
+}
+
+static void examine_emptying(struct ls_provider *p, struct ls_ddl_request *r,
+                             struct ls_ddl_objections *o)
+{
+    ls_emptying_examine(r, o);
+}
+
+static void read_facts(struct ls_provider *p, struct ls_ddl_request *r, struct ls_ddl_objections *o)
+{
+    ls_evidence_before(p, r);
+    if (ls_origin_build_consider(p, &r->toi)) {
+        r->toi.flags = LS_DDL_FLAGS_HELD;
+    }
+}
+
+/* The server's check sets the client's error, and so comes last. */
+static void examine_definer(struct ls_provider *p, struct ls_ddl_request *r,
+                            struct ls_ddl_objections *o)
+{
+    o->lacks_definer_right = ls_refuse_definer();
+}
+
+struct ls_ddl_objections ls_examine_statement(struct ls_provider *p, struct ls_ddl_request *r)
+{
+    static step *const steps[] = {
+        read_session,     examine_unpatched, hash_passwords, ls_unsafe_examine,   examine_emptying,
+        examine_settings, read_facts,        examine_files,  examine_late_checks, examine_definer};
+    struct ls_ddl_objections o = {.is_inconsistent = atomic_load(&p->state.inconsistent),
+                                  .takes_no_commits = !ls_state_accepts_commits(p)};
+
+    /* One that is back from its build was examined before that. */
+    for (size_t i = 0; r->in.first == 0 && i < sizeof(steps) / sizeof(steps[0]) && !objects(&o);
+         i++) {
+        steps[i](p, r, &o);
+    }
+    return o;
+}
+
+/* ---- abilities ---- */
 
 static bool is_innodb(const char *db, const char *table)
 {
@@ -322,106 +345,85 @@ static bool needs_shared_events(const struct ls_statement *st)
 
 /* Whether cluster.other_engines would convert or refuse the statement's table. That is its first
  * key, or for ALTER TABLE one of the first two. */
-static bool needs_conversion(const struct ls_statement *st, const struct ls_sql_text *text,
-                             const wsrep_key_t *keys, size_t count)
+static bool needs_conversion(const struct ls_ddl_request *r)
 {
+    const struct ls_statement *st = &r->sent.head;
     bool is_converted = false;
 
     if (ls_engine_choice() == LS_ENGINES_KEEP || st->target != LS_ON_TABLE) {
         return false;
     }
-    char *converted = ls_engines_convert(text, ls_session_default_engine()).text;
-    for (size_t i = 0; converted != NULL && i < count && i < (st->verb == LS_VERB_ALTER ? 2U : 1U);
-         i++) {
-        struct ls_table_name n;
+    char *converted = ls_engines_convert(&r->sent.text, ls_session_default_engine()).text;
+    for (size_t i = 0; converted != NULL && i < (st->verb == LS_VERB_ALTER ? 2U : 1U); i++) {
+        const struct ls_table_name *n = ls_ddl_request_table(r, i);
 
-        is_converted |= ls_refuse_name_of(&keys[i], &n) && !ls_conversion_is_servers_schema(n.db) &&
-                        (st->verb == LS_VERB_CREATE || is_innodb(n.db, n.table));
+        is_converted |= n != NULL && !ls_conversion_is_servers_schema(n->db) &&
+                        (st->verb == LS_VERB_CREATE || is_innodb(n->db, n->table));
     }
     free(converted);
     return is_converted;
 }
 
 /* Whether ALTER TABLE gives a converted table a foreign key, which another node would leave out. */
-static bool needs_ignored_key(const struct ls_sql_text *text, const wsrep_key_t *keys, size_t count)
+static bool needs_ignored_key(const struct ls_ddl_request *r)
 {
-    struct ls_lexer s = ls_lexer_begin(text);
+    struct ls_lexer s = ls_lexer_begin(&r->sent.text);
     char table[LS_TABLE_NAME_SIZE];
-    struct ls_table_name n;
     struct ls_alter alter;
 
-    if (ls_engine_choice() != LS_ENGINES_CONVERT || !ls_clauses_read_alter(text, &alter) ||
+    if (ls_engine_choice() != LS_ENGINES_CONVERT || !ls_clauses_read_alter(&r->sent.text, &alter) ||
         alter.asks_innodb_of_table || !ls_lexer_seek(&s, "REFERENCES")) {
         return false;
     }
     (void)ls_lexer_unquote(&alter.table.name, table, sizeof(table));
-    for (size_t i = 0; i < count; i++) {
-        if (ls_refuse_name_of(&keys[i], &n) && strcasecmp(n.table, table) == 0 &&
-            ls_to_innodb_has_converted(&n)) {
+    for (size_t i = 0; i < r->in.key_count; i++) {
+        const struct ls_table_name *n = ls_ddl_request_table(r, i);
+
+        if (n != NULL && strcasecmp(n->table, table) == 0 && ls_to_innodb_has_converted(n)) {
             return true;
         }
     }
     return false;
 }
 
-/* Returns the message for the client, or NULL. The switch leaves the statements of an asynchronous
- * primary as they are. */
-static const char *own_refusal(const wsrep_key_t *keys, size_t count,
-                               const struct ls_sql_text *text)
+/* The switch leaves the statements of an asynchronous primary as they are. */
+static void examine_own_abilities(struct ls_ddl_request *r, struct ls_ddl_objections *o)
 {
-    const struct ls_statement st = ls_statement_parse(text);
-
-    if (ls_statement_session_follows_primary()) {
-        return NULL;
+    if (r->follows_primary || r->toi.is_private) {
+        return;
     }
-    if (ls_node_abilities_lack(LS_CAN_SHARE_EVENTS) && needs_shared_events(&st)) {
-        return REFUSED "This node cannot share an event as cluster.transparent does: its "
-                       "server " LACKS ". Use another node, or turn the switch off, drop the event "
-                       "and create it again";
+    o->cannot_share_event =
+        ls_node_abilities_lack(LS_CAN_SHARE_EVENTS) && needs_shared_events(&r->sent.head);
+    if (!ls_node_abilities_lack(LS_CAN_CONVERT_ENGINES)) {
+        return;
     }
-    if (ls_node_abilities_lack(LS_CAN_CONVERT_ENGINES) &&
-        needs_conversion(&st, text, keys, count)) {
-        struct ls_table_name n;
-
-        if (st.verb == LS_VERB_CREATE && ls_refuse_name_of(&keys[0], &n) &&
-            ls_late_conversion_plan(&st, &n)) {
-            return NULL;
-        }
-        if (ls_engine_choice() == LS_ENGINES_REFUSE) {
-            return REFUSED "cluster.other_engines=refuse forbids a new MyISAM, Aria or MEMORY "
-                           "table. Use ENGINE=InnoDB";
-        }
-        return REFUSED "This node cannot convert a table to InnoDB for cluster.other_engines: its "
-                       "server " LACKS ". Give the table ENGINE=InnoDB, or use another node";
+    if (needs_conversion(r)) {
+        o->cannot_convert = !ls_late_conversion_plan(r);
+        o->forbids_engines = ls_engine_choice() == LS_ENGINES_REFUSE;
+    } else {
+        o->cannot_ignore_key = needs_ignored_key(r);
     }
-    if (ls_node_abilities_lack(LS_CAN_CONVERT_ENGINES) && needs_ignored_key(text, keys, count)) {
-        return REFUSED "This node cannot leave out a foreign key of a converted table: its "
-                       "server " LACKS
-                       ". Add ENGINE=InnoDB to enforce the key, or use another node";
-    }
-    return NULL;
 }
 
-bool ls_unable_refuses(struct ls_provider *p, const wsrep_key_t *keys, size_t count,
-                       struct ls_piece events)
+struct ls_ddl_objections ls_examine_abilities(struct ls_provider *p, struct ls_ddl_request *r,
+                                              struct ls_piece events)
 {
-    struct ls_rewrite_query query;
-    const char *refusal = NULL;
+    struct ls_ddl_objections o = {};
+    struct ls_lacking_member m;
 
-    if (ls_node_abilities_lack(LS_CAN_SHARE_EVENTS | LS_CAN_CONVERT_ENGINES) &&
-        ls_rewrite_read(events.data, events.len, &query)) {
-        refusal = own_refusal(keys, count, &query.text);
-        free(query.memory);
+    examine_own_abilities(r, &o);
+    if (!objects(&o) && ls_node_abilities_find_lacking(p, ls_abilities_needed(events), &m)) {
+        o.member.is_found = true;
+        ls_text_copy(o.member.name, sizeof(o.member.name), m.name);
+        if (m.abilities != 0) {
+            o.member.lack = ls_ability_first(m.abilities)->lack;
+            o.member.advice = ls_ability_first(m.abilities)->without;
+        }
     }
-    if (refusal != NULL) {
-        (void)ls_server_fail_statement(refusal);
-        return true;
-    }
-    return refuses_for_member(p, events);
+    return o;
 }
 
-#define REFUSED "Refused, and no node has changed. "
-#define QUERY_SIZE (4 * LS_SQL_LITERAL_SIZE + 128)
+/* ---- at its turn ---- */
 
 static void note_row(void *has_row, const struct ls_own_row *row)
 {
@@ -442,22 +444,17 @@ static bool fits_literal(const char *name)
 }
 
 /* The server finds the trigger's table before it replicates the statement. */
-static bool has_lost_trigger(const struct ls_sql_text *text, const wsrep_key_t *keys, size_t count)
+static bool has_lost_trigger(struct ls_ddl_request *r)
 {
-    struct ls_sql_text utf8 = *text;
-    char *copy = ls_nested_to_utf8(text->at, text->len, &utf8.len);
     char trigger[LS_TABLE_NAME_SIZE];
-    struct ls_table_name n;
     bool is_lost = false;
 
-    utf8.at = copy;
-    const struct ls_statement st = ls_statement_parse(&utf8);
-    (void)ls_lexer_unquote(&st.object.name, trigger, sizeof(trigger));
-    for (size_t i = 0; i < count; i++) {
-        is_lost |=
-            ls_refuse_name_of(&keys[i], &n) && ls_frm_has_lost_trigger(n.db, n.table, trigger);
+    (void)ls_lexer_unquote(&ls_ddl_parse_utf8(&r->sent)->object.name, trigger, sizeof(trigger));
+    for (size_t i = 0; i < r->in.key_count; i++) {
+        const struct ls_table_name *n = ls_ddl_request_table(r, i);
+
+        is_lost |= n != NULL && ls_frm_has_lost_trigger(n->db, n->table, trigger);
     }
-    free(copy);
     return is_lost;
 }
 
@@ -515,40 +512,33 @@ static bool lacks_admin(struct ls_lexer s, wsrep_buf_t events)
            fits_literal(admin.scope) && finds_nothing(query);
 }
 
-static const char *find_fault(const struct ls_sql_text *text, const wsrep_key_t *keys, size_t count,
-                              wsrep_buf_t events)
+/* Checks what the server checks too early, or not at all. The origin would otherwise get another
+ * result than the appliers, which parse the statement only now. */
+static void examine_premises(struct ls_ddl_request *r, struct ls_ddl_objections *o)
 {
-    const struct ls_statement st = ls_statement_parse(text);
+    const struct ls_statement *st = &r->sent.head;
 
-    if (st.verb == LS_VERB_DROP && st.target == LS_ON_TRIGGER &&
-        has_lost_trigger(text, keys, count)) {
-        return REFUSED "The trigger's table was renamed meanwhile. Repeat the statement";
-    }
-    if (st.target == LS_ON_LOGIN && has_lost_role(text)) {
-        return REFUSED "The account does not have that role any more. Grant it, and repeat the "
-                       "statement";
-    }
-    if (st.verb == LS_VERB_CREATE && st.target == LS_ON_ROLE && lacks_admin(st.at_verb, events)) {
-        return REFUSED "The role's admin does not exist, and would get the role on each node at "
-                       "another time. Create that account first";
-    }
-    return ls_unread_views_are_dropped(events) ? REFUSED
-               "This node cannot read the view's file, and would keep the view. Check "
-               "the file's permissions and the server's limit of open files"
-                                               : NULL;
+    o->has_lost_trigger =
+        st->verb == LS_VERB_DROP && st->target == LS_ON_TRIGGER && has_lost_trigger(r);
+    o->has_lost_role = st->target == LS_ON_LOGIN && has_lost_role(&r->sent.text);
+    o->lacks_admin = st->verb == LS_VERB_CREATE && st->target == LS_ON_ROLE &&
+                     lacks_admin(st->at_verb, r->events);
+    o->drops_unread_view = ls_unread_views_are_dropped(r->events);
 }
 
-bool ls_premises_refuse(const wsrep_key_t *keys, size_t count, wsrep_buf_t events)
+/* A build may have begun since the statement was sent. A held one can still wait for that. */
+struct ls_ddl_objections ls_examine_turn(struct ls_provider *p, struct ls_ddl_request *r,
+                                         int64_t seqno)
 {
-    struct ls_rewrite_query query;
+    struct ls_ddl_objections o = {};
 
-    if (!ls_server_has_tables() || !ls_rewrite_read(events.ptr, events.len, &query)) {
-        return false;
+    ls_origin_passwords_examine_again(&r->passwords, &o);
+    o.meets_build = is_held(r) && ls_build_guard_holds(p, r->in.keys, r->in.key_count, r->events);
+    if (!objects(&o) && is_held(r) && ls_server_has_tables()) {
+        examine_premises(r, &o);
     }
-    const char *fault = find_fault(&query.text, keys, count, events);
-    free(query.memory);
-    if (fault != NULL) {
-        (void)ls_server_fail_statement(fault);
+    if (!objects(&o)) {
+        ls_unsafe_examine_at_turn(p, r, seqno, &o);
     }
-    return fault != NULL;
+    return o;
 }

@@ -15,31 +15,14 @@
 #include "wsrep/base/alloc.h"
 #include "wsrep/base/text.h"
 
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
 
-#define REASON_SIZE 512
 #define NO_HASH "not a hash"
 #define HIDDEN_TEXT "(a statement that may have a password)"
 
-static thread_local struct {
-    struct ls_passwords found;           /* their accounts are in UTF-8 */
-    void *events;                        /* NULL: they are the server's */
-    struct ls_server_text shown, hidden; /* the text with hashes, and the session's meanwhile */
-    bool watches_login;                  /* of its one account, which had this digest at its turn */
-    char login[LS_PLUGIN_NAME_SIZE];
-} statement;
-
-static bool refuse(const char *before, const char *name, const char *after)
-{
-    char reason[REASON_SIZE];
-
-    snprintf(reason, sizeof(reason), "%s%.100s%s. No node has changed", before, name, after);
-    ls_server_fail_statement(reason);
-    return false;
-}
+static_assert(LS_PLUGIN_NAME_SIZE <= LS_DDL_NAME_SIZE);
 
 /* invoker: that part of the session's account, which the event has if the statement uses it. */
 static void complete_name(struct ls_password_text *name, const char *invoker)
@@ -90,30 +73,32 @@ static bool is_assigned(const struct ls_password *p)
 
 /* *is_later: the server raises an error for the account's first plugin, and then sets the password
  * all the same, or hides that it has rejected it. */
-static bool hash(struct ls_password *p, bool *is_later)
+static bool hash(const struct ls_passwords *all, struct ls_password *p, bool *is_later,
+                 struct ls_ddl_objections *o)
 {
     bool is_old = p->form == LS_PASSWORD_SET_OLD;
 
     if (is_of_account(p)) {
         p->plugin.at = ls_alloc(LS_PLUGIN_NAME_SIZE);
         if (!ls_password_plugins_of_account(p->user.at, p->host.at, p->plugin.at, is_later)) {
-            return refuse("Cannot read the authentication plugin of ", p->user.at,
-                          ". Use ALTER USER in place of SET PASSWORD");
+            o->password.unread_plugin_of = p->user.at;
+            return false;
         }
     }
     const char *plugin = p->plugin.at;
     if (plugin == NULL || (is_of_account(p) && plugin[0] == '\0')) {
         if (!is_old && !ls_password_plugins_prefer_old(&is_old)) {
-            return refuse("Without patches (server.patches), this node cannot read ",
-                          "old_passwords",
-                          " here. Send the statement on its own, and without LOCK TABLES");
+            o->unpatched.lacks_old_passwords = true;
+            return false;
         }
         plugin = is_old ? LS_PLUGIN_OLD_PASSWORD : LS_PLUGIN_NATIVE_PASSWORD;
     }
     p->hash = ls_password_plugins_hash(plugin, p->clear.at, p->clear.len);
-    return p->hash != NULL ||
-           (!is_assigned(p) && !statement.found.replaces && ls_password_plugins_lack(plugin)) ||
-           refuse("The authentication plugin '", plugin, "' is not loaded, or takes no password");
+    if (p->hash == NULL && (is_assigned(p) || all->replaces || !ls_password_plugins_lack(plugin))) {
+        o->password.missing_plugin = plugin;
+        return false;
+    }
+    return true;
 }
 
 /* Says whether the server will reject the password of a statement that it may carry out in part.
@@ -129,8 +114,8 @@ static enum ls_validation validate(const struct ls_password *p, char by[LS_PLUGI
 }
 
 /* A password that has no hash by now is one for a plugin that is not loaded. */
-static enum ls_validation foresee(const struct ls_password *p, bool is_later,
-                                  char by[LS_PLUGIN_NAME_SIZE])
+static enum ls_validation foresee(const struct ls_passwords *all, const struct ls_password *p,
+                                  bool is_later, char by[LS_PLUGIN_NAME_SIZE])
 {
     if (is_assigned(p) && !is_clear(p) && ls_password_plugins_may_validate() &&
         !ls_password_plugins_of_account(p->user.at, p->host.at, by, &is_later)) {
@@ -141,84 +126,61 @@ static enum ls_validation foresee(const struct ls_password *p, bool is_later,
         return ls_password_plugins_lack(p->plugin.at) ? LS_VALIDATION_REJECTED
                                                       : LS_VALIDATION_PASSED;
     }
-    return is_later || statement.found.secrecy == LS_SECRECY_COMPOUND ? validate(p, by)
-                                                                      : LS_VALIDATION_PASSED;
+    return is_later || all->secrecy == LS_SECRECY_COMPOUND ? validate(p, by) : LS_VALIDATION_PASSED;
 }
 
-static bool prepare(struct ls_password *p)
+/* Returns false if it has found an objection. */
+static bool prepare(const struct ls_passwords *all, struct ls_password *p,
+                    struct ls_ddl_objections *o)
 {
-    char by[LS_PLUGIN_NAME_SIZE];
     bool is_later = false;
 
     if (p->form == LS_PASSWORD_MISPLACED || p->form == LS_PASSWORD_SET_MISPLACED) {
         hide_misplaced(p);
-    } else if (is_clear(p) && !hash(p, &is_later)) {
+    } else if (is_clear(p) && !hash(all, p, &is_later, o)) {
         return false;
     }
-    const enum ls_validation result = foresee(p, is_later, by);
-    if (result == LS_VALIDATION_UNKNOWN) {
-        return refuse(
-            "With ", by,
-            ", set a password by ALTER USER, or by CREATE USER without OR REPLACE, for one "
-            "account at a time");
-    }
+    const enum ls_validation result = foresee(all, p, is_later, o->password.validator);
+
+    o->password.cannot_foresee = result == LS_VALIDATION_UNKNOWN;
     /* Only some releases of the server keep an account whose replacement fails. */
-    if (result == LS_VALIDATION_REJECTED && (is_assigned(p) || statement.found.replaces)) {
-        return refuse("Your password does not satisfy the current policy requirements (", by, ")");
-    }
+    o->password.is_rejected = result == LS_VALIDATION_REJECTED && (is_assigned(p) || all->replaces);
     p->is_rejected = result == LS_VALIDATION_REJECTED || (is_clear(p) && p->hash == NULL);
-    return true;
+    return !o->password.cannot_foresee && !o->password.is_rejected;
 }
 
-void ls_origin_passwords_begin(wsrep_buf_t events)
+void ls_origin_passwords_begin(struct ls_ddl_request *r)
 {
-    struct ls_rewrite_query query;
-
-    if (ls_server_has_tables() && ls_rewrite_read(events.ptr, events.len, &query)) {
-        statement.found = ls_passwords_find(
-            &query.text, ls_statement_session_collation_name(query.session.client));
-        free(query.memory);
+    if (ls_server_has_tables() && r->sent.is_known) {
+        r->passwords.found =
+            ls_passwords_find(&r->sent.text, ls_statement_session_collation_name(r->query.client));
     }
 }
 
-bool ls_origin_passwords_hash(wsrep_buf_t *events)
+void ls_origin_passwords_hash(struct ls_ddl_request *r, struct ls_ddl_objections *o)
 {
-    const struct ls_passwords *all = &statement.found;
-    struct ls_rewrite_query query;
-    bool ok = true;
-
-    if (all->count == 0 || !ls_rewrite_read(events->ptr, events->len, &query)) {
-        return true;
-    }
-    for (struct ls_password *p = all->at; ok && p < all->at + all->count; p++) {
-        complete_name(&p->user, query.session.user);
-        complete_name(&p->host, query.session.host);
-        ok = prepare(p);
-    }
+    const struct ls_passwords *all = &r->passwords.found;
     size_t len = 0, size = 0;
-    const char *text = ok ? ls_passwords_replace(&query.text, all, &len) : NULL;
-    if (text != NULL) {
-        statement.shown = (struct ls_server_text){text, len};
-        statement.events =
-            ls_rewrite_text(events->ptr, events->len, (struct ls_piece){text, len}, &size);
-        *events = (wsrep_buf_t){statement.events, size};
+
+    for (size_t i = 0; i < all->count; i++) {
+        complete_name(&all->at[i].user, r->query.user);
+        complete_name(&all->at[i].host, r->query.host);
+        if (!prepare(all, &all->at[i], o)) {
+            return;
+        }
     }
-    free(query.memory);
-    return ok;
-}
+    const char *text = all->count > 0 ? ls_passwords_replace(&r->sent.text, all, &len) : NULL;
+    if (text != NULL) {
+        void *events =
+            ls_rewrite_text(r->events.ptr, r->events.len, (struct ls_piece){text, len}, &size);
 
-enum ls_secrecy ls_origin_passwords_secrecy(void)
-{
-    return statement.found.secrecy;
-}
-
-bool ls_origin_passwords_may_be_rejected(void)
-{
-    return statement.found.count > 0;
+        r->passwords.shown = (struct ls_server_text){text, len};
+        ls_ddl_request_replace_events(r, events, size);
+    }
 }
 
 /* An earlier statement may have installed or uninstalled a plugin. */
-static bool still_fits(const struct ls_password *p)
+static bool still_fits(const struct ls_passwords *all, const struct ls_password *p)
 {
     char plugin[LS_PLUGIN_NAME_SIZE];
     bool is_later = false;
@@ -228,37 +190,36 @@ static bool still_fits(const struct ls_password *p)
          strcmp(plugin, p->plugin.at) != 0)) {
         return false;
     }
-    return foresee(p, is_later, plugin) ==
+    return foresee(all, p, is_later, plugin) ==
            (p->is_rejected ? LS_VALIDATION_REJECTED : LS_VALIDATION_PASSED);
 }
 
-static bool digest_login(char digest[LS_PLUGIN_NAME_SIZE])
+static bool digest_login(const struct ls_ddl_passwords *s, char digest[LS_PLUGIN_NAME_SIZE])
 {
-    return ls_password_plugins_digest_login(statement.found.at->user.at,
-                                            statement.found.at->host.at, digest);
+    return ls_password_plugins_digest_login(s->found.at->user.at, s->found.at->host.at, digest);
 }
 
-bool ls_origin_passwords_still_fit(void)
+void ls_origin_passwords_examine_again(struct ls_ddl_passwords *s, struct ls_ddl_objections *o)
 {
-    const struct ls_passwords *all = &statement.found;
+    const struct ls_passwords *all = &s->found;
 
     for (size_t i = 0; i < all->count; i++) {
-        if (!still_fits(&all->at[i])) {
-            return refuse("Another statement has just changed the account or the plugins of ",
-                          all->at[i].user.at, "; repeat this one");
+        if (!still_fits(all, &all->at[i])) {
+            o->password.changed_account = all->at[i].user.at;
+            return;
         }
     }
-    statement.watches_login = all->hides_failure && all->count > 0 &&
-                              all->secrecy == LS_SECRECY_SINGLE &&
-                              ls_password_plugins_may_validate();
-    return !statement.watches_login || digest_login(statement.login) ||
-           refuse("Cannot read the account of ", all->at->user.at, ". Leave IF EXISTS out");
+    s->watches_login = all->hides_failure && all->count > 0 && all->secrecy == LS_SECRECY_SINGLE &&
+                       ls_password_plugins_may_validate();
+    if (s->watches_login && !digest_login(s, s->login)) {
+        o->password.unread_account = all->at->user.at;
+    }
 }
 
 /* The vote would take its cause from the errors that the server has raised. */
-unsigned ls_origin_passwords_shared_error(unsigned error)
+unsigned ls_origin_passwords_shared_error(const struct ls_ddl_passwords *s, unsigned error)
 {
-    const struct ls_passwords *all = &statement.found;
+    const struct ls_passwords *all = &s->found;
 
     for (size_t i = 0; i < all->count && all->secrecy == LS_SECRECY_COMPOUND; i++) {
         if (all->at[i].is_rejected && ls_refusal_is_of_validation(error)) {
@@ -269,44 +230,43 @@ unsigned ls_origin_passwords_shared_error(unsigned error)
     return error;
 }
 
-enum ls_hidden_rejection ls_origin_passwords_hidden_rejection(void)
+enum ls_hidden_rejection ls_origin_passwords_hidden_rejection(const struct ls_ddl_passwords *s)
 {
     char login[LS_PLUGIN_NAME_SIZE];
 
-    if (!statement.watches_login) {
+    if (!s->watches_login) {
         return LS_REJECTION_NONE;
     }
-    return !digest_login(login)                  ? LS_REJECTION_UNKNOWN
-           : strcmp(login, statement.login) == 0 ? LS_REJECTION_HIDDEN
-                                                 : LS_REJECTION_NONE;
+    return !digest_login(s, login)        ? LS_REJECTION_UNKNOWN
+           : strcmp(login, s->login) == 0 ? LS_REJECTION_HIDDEN
+                                          : LS_REJECTION_NONE;
 }
 
-void ls_origin_passwords_show_hashes(void)
+void ls_origin_passwords_show_hashes(struct ls_ddl_passwords *s)
 {
     const struct ls_server_text *text = ls_session_text();
 
-    if (text != NULL && statement.shown.str != NULL) {
-        statement.hidden = *text;
-        ls_shown_text_replace(&statement.shown);
+    if (text != NULL && s->shown.str != NULL) {
+        s->hidden = *text;
+        ls_shown_text_replace(&s->shown);
     }
 }
 
-void ls_origin_passwords_hide_text(void)
+void ls_origin_passwords_hide_text(const struct ls_ddl_passwords *s)
 {
-    if (statement.found.secrecy != LS_SECRECY_NONE) {
+    if (s->found.secrecy != LS_SECRECY_NONE) {
         ls_shown_text_replace(&(struct ls_server_text){HIDDEN_TEXT, strlen(HIDDEN_TEXT)});
     }
 }
 
-void ls_origin_passwords_end(void)
+void ls_origin_passwords_end(struct ls_ddl_passwords *s)
 {
-    const struct ls_server_text *text = statement.hidden.str != NULL ? ls_session_text() : NULL;
+    const struct ls_server_text *text = s->hidden.str != NULL ? ls_session_text() : NULL;
 
-    if (text != NULL && text->str == statement.shown.str) {
-        ls_shown_text_replace(&statement.hidden);
+    if (text != NULL && text->str == s->shown.str) {
+        ls_shown_text_replace(&s->hidden);
     }
-    ls_passwords_free(&statement.found);
-    free(statement.events);
-    free((void *)statement.shown.str);
-    memset(&statement, 0, sizeof(statement));
+    ls_passwords_free(&s->found);
+    free((void *)s->shown.str);
+    *s = (struct ls_ddl_passwords){};
 }

@@ -7,23 +7,17 @@
 #ifndef LS_PROVIDER_DDL_ORIGIN_PASSWORDS_H
 #define LS_PROVIDER_DDL_ORIGIN_PASSWORDS_H
 
-#include "plugin/sql/passwords.h"
-#include "wsrep/api/wsrep_api.h"
+#include "plugin/provider/ddl/origin/request.h"
 
-/* Reads the statement. */
-void ls_origin_passwords_begin(wsrep_buf_t events);
-enum ls_secrecy ls_origin_passwords_secrecy(void);
-/* Points *events to those with hashes, once the session can be read. They last until
- * ls_origin_passwords_end(). False: the statement is refused, and the client's error is set. */
-bool ls_origin_passwords_hash(wsrep_buf_t *events);
-/* Whether only this node may reject the statement, because it has a password or a hash. */
-bool ls_origin_passwords_may_be_rejected(void);
-/* At its turn: whether the hashes still suit the accounts and the plugins. If not, the error is
- * set. */
-bool ls_origin_passwords_still_fit(void);
+/* Finds them in the statement's text. */
+void ls_origin_passwords_begin(struct ls_ddl_request *r);
+/* Gives the request events with hashes, or objects to it. Its session must have been read. */
+void ls_origin_passwords_hash(struct ls_ddl_request *r, struct ls_ddl_objections *o);
+/* At its turn: objects unless the hashes still suit the accounts and the plugins. */
+void ls_origin_passwords_examine_again(struct ls_ddl_passwords *s, struct ls_ddl_objections *o);
 
 /* At its end: returns the error that the other nodes have if this node has that one. */
-unsigned ls_origin_passwords_shared_error(unsigned error);
+unsigned ls_origin_passwords_shared_error(const struct ls_ddl_passwords *s, unsigned error);
 
 enum ls_hidden_rejection {
     LS_REJECTION_NONE,
@@ -32,13 +26,13 @@ enum ls_hidden_rejection {
 };
 
 /* At the end of a statement without an error. */
-enum ls_hidden_rejection ls_origin_passwords_hidden_rejection(void);
+enum ls_hidden_rejection ls_origin_passwords_hidden_rejection(const struct ls_ddl_passwords *s);
 
 /* The server writes the text of a statement that fails to its error log. These change that text,
  * if it can be reached: to the one with hashes until the end, or to none for good. */
-void ls_origin_passwords_show_hashes(void);
-void ls_origin_passwords_hide_text(void);
+void ls_origin_passwords_show_hashes(struct ls_ddl_passwords *s);
+void ls_origin_passwords_hide_text(const struct ls_ddl_passwords *s);
 
-void ls_origin_passwords_end(void);
+void ls_origin_passwords_end(struct ls_ddl_passwords *s);
 
 #endif

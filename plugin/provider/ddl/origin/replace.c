@@ -3,6 +3,7 @@
 
 #include "plugin/provider/ddl/dropped_tables.h"
 #include "plugin/provider/ddl/mark.h"
+#include "plugin/provider/ddl/origin/request.h"
 #include "plugin/provider/ddl/origin/statement.h"
 #include "plugin/provider/ddl/rules/replacement.h"
 #include "plugin/provider/mariadb/server/abi/server.h"
@@ -24,18 +25,15 @@
 #include <string.h>
 
 /* Limits waits that only spare the client a surprise. An applier may need the client's locks. */
-#define COURTESY_US 1500000
-#define POLL_US 2000
-
-static thread_local struct {
-    bool noticed;        /* at later syncs the table is the new one */
-    bool missed;         /* a statement before its replay has needed the old table */
-    bool follows_events; /* of the audit interface */
-    bool is_expected;    /* it has a mark of its own in grastate.dat */
-    struct ls_replacement *open;
-} local;
+constexpr int64_t COURTESY_US = 1'500'000;
+constexpr int64_t POLL_US = 2'000;
 
 static void (*release_forgotten)(struct ls_provider *p);
+
+static struct ls_ddl_replacing *own(void)
+{
+    return &ls_ddl_request()->outer.replacing;
+}
 
 /* The table as the server names it in a TOI statement. */
 struct subject {
@@ -70,28 +68,28 @@ static void notice(void *ctx, const struct ls_table_name *table, bool ordered)
 {
     struct ls_provider *p = ctx;
 
-    if (ordered || !local.noticed) {
+    if (ordered || !own()->noticed) {
         ls_ddl_mark_sync_earlier(p);
     }
     if (ordered && table != NULL) {
         ls_replacements_supersede(p, table);
-    } else if (!ordered && !local.noticed) {
+    } else if (!ordered && !own()->noticed) {
         struct ls_definitions d = read_table(p, table);
-        local.noticed = true;
-        local.open = ls_replacements_open(p, table, !d.known || d.first_exists,
-                                          ls_definitions_fingerprint(&d));
+        own()->noticed = true;
+        own()->open = ls_replacements_open(p, table, !d.known || d.first_exists,
+                                           ls_definitions_fingerprint(&d));
     }
 }
 
 void ls_client_replace_expect(struct ls_provider *p, bool is_expected)
 {
-    if (is_expected && !local.is_expected && !local.noticed) {
+    if (is_expected && !own()->is_expected && !own()->noticed) {
         ls_ddl_mark_sync_earlier(p);
         ls_ddl_mark_doubt(p);
-        local.is_expected = true;
-    } else if (!is_expected && local.is_expected) {
+        own()->is_expected = true;
+    } else if (!is_expected && own()->is_expected) {
         (void)ls_saved_state_mark_safe(p->data.saved, NULL);
-        local.is_expected = false;
+        own()->is_expected = false;
     }
 }
 
@@ -101,9 +99,9 @@ void ls_client_replace_follow(struct ls_provider *p, const struct ls_table_name 
 {
     if (ordered) {
         ls_replacements_supersede(p, table);
-    } else if (!local.noticed) {
-        local.noticed = local.follows_events = true;
-        local.open = ls_replacements_open(p, table, has_dropped, LS_FINGERPRINT_NONE);
+    } else if (!own()->noticed) {
+        own()->noticed = own()->follows_events = true;
+        own()->open = ls_replacements_open(p, table, has_dropped, LS_FINGERPRINT_NONE);
     }
     ls_client_replace_expect(p, false);
 }
@@ -160,10 +158,10 @@ static bool drop_on_all_nodes(struct ls_provider *p, struct ls_replacement *r, b
 
 static struct ls_replacement *take_local(void)
 {
-    struct ls_replacement *r = local.open;
+    struct ls_replacement *r = own()->open;
 
-    local.noticed = local.missed = false;
-    local.open = NULL;
+    own()->noticed = own()->missed = false;
+    own()->open = NULL;
     return r;
 }
 
@@ -177,7 +175,7 @@ static void end_uncommitted(struct ls_provider *p, struct ls_replacement *r,
     enum ls_replace_action action = decide(p, r, e);
     /* Without patches, a later replacement shows itself only after it has written its file. */
     for (const int64_t due_us = ls_clock_us() + COURTESY_US;
-         action == LS_REPLACE_LEAVE && !e.locked && local.follows_events && ls_clock_us() < due_us;
+         action == LS_REPLACE_LEAVE && !e.locked && own()->follows_events && ls_clock_us() < due_us;
          action = decide(p, r, e)) {
         ls_thread_sleep(POLL_US);
     }
@@ -205,34 +203,34 @@ void ls_client_replace_fails_early(struct ls_provider *p)
 
 const struct ls_table_name *ls_client_replace_table(void)
 {
-    return local.open != NULL ? &local.open->name : NULL;
+    return own()->open != NULL ? &own()->open->name : NULL;
 }
 
 /* A statement that this node has not begun by now conflicts with the table's key instead. */
 bool ls_client_replace_refuses_commit(struct ls_provider *p, struct ls_trx *trx)
 {
-    if (local.open == NULL) {
+    if (own()->open == NULL) {
         return false;
     }
     trx->most_seen = ls_monitor_position(&p->apply_order);
     ls_mutex_lock(&p->lock);
-    const bool refuses = local.open->is_referenced;
+    const bool refuses = own()->open->is_referenced;
     ls_mutex_unlock(&p->lock);
     return refuses;
 }
 
 void ls_client_replace_replays(struct ls_provider *p)
 {
-    if (local.open != NULL) {
+    if (own()->open != NULL) {
         ls_mutex_lock(&p->lock);
-        local.missed = local.open->linked != 0;
+        own()->missed = own()->open->linked != 0;
         ls_mutex_unlock(&p->lock);
     }
 }
 
 void ls_client_replace_end(struct ls_provider *p, bool committed, bool failed)
 {
-    const bool missed = local.missed;
+    const bool missed = own()->missed;
     struct ls_replacement *r = take_local();
 
     if (r != NULL && committed) {

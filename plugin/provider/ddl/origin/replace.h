@@ -11,14 +11,14 @@ struct ls_trx;
 void ls_client_replace_init(struct ls_provider *p, void (*release)(struct ls_provider *p));
 void ls_client_replace_destroy(struct ls_provider *p);
 
-/* For a node without patches (client/guard.h). Such a statement has just dropped this table, or has
- * created it. ordered: it is applied, replayed or TOI. */
+/* Notes that such a statement has just dropped this table or created it, on a node without patches
+ * (client/guard.h). ordered: it is applied, replayed or TOI. */
 void ls_client_replace_follow(struct ls_provider *p, const struct ls_table_name *table,
                               bool ordered, bool has_dropped);
-/* Likewise: such a statement is about to run, or has ended. Until its drop is reported, a crash
- * must not leave a database that is trusted. */
+/* Notes that such a statement begins or has ended, on a node without patches. Until its drop is
+ * reported, a crash must not leave a database that is trusted. */
 void ls_client_replace_expect(struct ls_provider *p, bool is_expected);
-/* Likewise: a CREATE TABLE fails outside a transaction, and still holds its locks. */
+/* Notes on such a node that a CREATE TABLE fails outside a transaction, and still has its locks. */
 void ls_client_replace_fails_early(struct ls_provider *p);
 
 /* The table that this thread's statement replaces, or NULL. An empty name stands for any. */

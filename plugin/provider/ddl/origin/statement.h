@@ -19,7 +19,5 @@ struct ls_provider;
  * of its statement. */
 int64_t ls_toi_order_for_appliers(struct ls_provider *p, const wsrep_key_t *key,
                                   const wsrep_buf_t *event, const wsrep_buf_t *note, bool locked);
-/* How many of its clients' statements this thread has ordered. */
-unsigned long ls_toi_count_ordered(void);
 
 #endif

@@ -3,15 +3,9 @@
 #ifndef LS_PROVIDER_DDL_ORIGIN_SURVEY_H
 #define LS_PROVIDER_DDL_ORIGIN_SURVEY_H
 
-#include "plugin/provider/ddl/rules/copies.h"
+#include "plugin/provider/ddl/origin/request.h"
 
 struct ls_provider;
-
-struct ls_survey_result {
-    struct ls_copies_verdict verdict;
-    /* If the copies are equal: they stay so until a write-set above premise.seqno has the table. */
-    struct ls_survey premise;
-};
 
 /* The result of this thread's survey, if it has asked the same and the table was not written since.
  * Otherwise NULL. */

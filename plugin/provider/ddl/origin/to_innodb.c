@@ -3,7 +3,6 @@
 #include "plugin/provider/ddl/origin/to_innodb.h"
 
 #include "plugin/provider/apply/open_creations.h"
-#include "plugin/provider/ddl/origin/create_select.h"
 #include "plugin/provider/ddl/origin/emptying.h"
 #include "plugin/provider/ddl/rules/conversion.h"
 #include "plugin/provider/ddl/table_facts.h"
@@ -26,72 +25,24 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define TEXT_SIZE 512
+constexpr size_t ALTER_SIZE = 4 * LS_TABLE_NAME_SIZE + 256;
 
-bool ls_engine_refusal_fail(const struct ls_table_name *t, const char *engine)
+static struct ls_ddl_conversion *state(void)
 {
-    char text[TEXT_SIZE];
-
-    snprintf(text, sizeof(text),
-             "Table '%s' asks for storage engine %s, which cluster.other_engines=refuse forbids. "
-             "Use ENGINE=InnoDB, or run 'lockstepctl set cluster.other_engines=convert'",
-             t->table, engine);
-    (void)ls_server_fail_statement(text);
-    return false;
+    return &ls_ddl_request()->outer.conversion;
 }
-
-/* A table that the session may not see is left to the server's own error. */
-static const char *engine_of_model(const struct ls_sql_name *name)
-{
-    char engine[LS_ENGINE_NAME_SIZE] = "";
-    struct ls_table_name model;
-
-    if (name->name.size > 0 && ls_statement_session_resolve(name, &model) &&
-        !ls_statement_session_is_temporary(&model) && ls_table_facts_is_visible(&model)) {
-        ls_table_facts_engine(&model, engine);
-    }
-    return ls_engines_convertible(engine, strlen(engine));
-}
-
-const char *ls_engine_refusal_of_create(const struct ls_sql_text *text,
-                                        const struct ls_table_name *t)
-{
-    struct ls_sql_text utf8 = *text;
-    char *copy = ls_nested_to_utf8(text->at, text->len, &utf8.len);
-    char present[LS_ENGINE_NAME_SIZE] = "";
-
-    utf8.at = copy;
-    const struct ls_engines_conversion c = ls_engines_convert(&utf8, ls_session_default_engine());
-    const char *engine = c.is_like ? engine_of_model(&c.model) : c.engine;
-    if (engine != NULL && ls_statement_parse(&utf8).conditional) {
-        ls_table_facts_engine(t, present);
-    }
-    free(c.text);
-    free(copy);
-    return present[0] == '\0' ? engine : NULL;
-}
-
-#define WARNING_SIZE 512
-#define ALTER_SIZE (4 * LS_TABLE_NAME_SIZE + 256)
-
-static thread_local bool is_nested;
-/* The server forgets earlier warnings when a statement begins, and counts no later one. So the
- * nested statement gives this one. */
-static thread_local char warning[WARNING_SIZE];
-/* A stored program's handler for warnings may end it, so such a statement gets a note instead. */
-static thread_local bool takes_note;
 
 static void give_warning(void)
 {
-    if (warning[0] != '\0') {
-        ls_server_warn_of_engine(warning, takes_note);
-        warning[0] = '\0';
+    if (state()->warning[0] != '\0') {
+        ls_server_warn_of_engine(state()->warning, state()->takes_note);
+        state()->warning[0] = '\0';
     }
 }
 
 static void word_converted(const struct ls_table_name *t, const char *engine)
 {
-    snprintf(warning, sizeof(warning),
+    snprintf(state()->warning, sizeof(state()->warning),
              "Using storage engine InnoDB for table '%s' in place of %s, because of "
              "cluster.other_engines",
              t->table, engine);
@@ -99,7 +50,7 @@ static void word_converted(const struct ls_table_name *t, const char *engine)
 
 static void word_ignored(const struct ls_table_name *t)
 {
-    snprintf(warning, sizeof(warning),
+    snprintf(state()->warning, sizeof(state()->warning),
              "Table '%s' has no foreign keys, like the storage engine from which it was converted. "
              "ALTER TABLE ... ENGINE=InnoDB makes it an ordinary table",
              t->table);
@@ -113,8 +64,8 @@ static void word_kept(const struct ls_table_name *t, const char *engine, const c
     if (error != 0) {
         snprintf(number, sizeof(number), " (error %u)", error);
     }
-    snprintf(warning, sizeof(warning), "Table '%s' keeps storage engine %s, because %s%s. %s",
-             t->table, engine, why, number,
+    snprintf(state()->warning, sizeof(state()->warning),
+             "Table '%s' keeps storage engine %s, because %s%s. %s", t->table, engine, why, number,
              ls_server_replicates_engine(engine)
                  ? "Its changes are replicated only as statements, by wsrep_mode"
              : ls_engine_choice_refuses_writes() ? "Writes to it are refused"
@@ -123,10 +74,10 @@ static void word_kept(const struct ls_table_name *t, const char *engine, const c
 
 static bool execute(const char *text, size_t len)
 {
-    is_nested = true;
+    state()->is_nested = true;
     const bool ok = ls_nested_execute(text, len);
-    is_nested = false;
-    warning[0] = '\0';
+    state()->is_nested = false;
+    state()->warning[0] = '\0';
     return ok;
 }
 
@@ -187,10 +138,11 @@ static bool succeed_with_warning(void)
 }
 
 /* LIKE allows no options, so the empty table is converted afterwards. */
-static bool create_like(struct ls_parsed_create *statement, const struct ls_sql_text *text,
-                        const struct ls_table_name *t)
+static bool create_like(struct ls_parsed_create *statement, const struct ls_ddl_hooked *s)
 {
-    const bool existed = ls_statement_parse(text).conditional && convertible_engine(t) != NULL;
+    const struct ls_sql_text *text = &s->parse.text;
+    const struct ls_table_name *t = &s->table;
+    const bool existed = s->parse.head.conditional && convertible_engine(t) != NULL;
     size_t len = 0;
 
     if (existed) {
@@ -234,17 +186,26 @@ static bool add_label(const struct ls_table_name *t, const char *engine)
     return ok;
 }
 
+/* Whether IF NOT EXISTS leaves the statement nothing to do. */
+static bool finds_table(const struct ls_ddl_hooked *s)
+{
+    char engine[LS_ENGINE_NAME_SIZE] = "";
+
+    if (s->parse.head.conditional) {
+        ls_table_facts_engine(&s->table, engine);
+    }
+    return engine[0] != '\0';
+}
+
 /* Executes the parsed statement with InnoDB. Its text lacks the values of parameters, and the types
  * of variables. */
-static bool convert_parsed(struct ls_parsed_create *statement, const struct ls_sql_text *text,
-                           const struct ls_engines_conversion *c, const struct ls_table_name *t)
+static bool convert_parsed(struct ls_parsed_create *statement, const struct ls_ddl_hooked *s)
 {
-    char present[LS_ENGINE_NAME_SIZE] = "";
+    const struct ls_sql_text *text = &s->parse.text;
+    const struct ls_engines_conversion *c = &s->conversion;
+    const struct ls_table_name *t = &s->table;
 
-    if (ls_statement_parse(text).conditional) {
-        ls_table_facts_engine(t, present);
-    }
-    if (present[0] != '\0') {
+    if (finds_table(s)) {
         return ls_create_table_proceed(statement);
     }
     if (!ls_sql_creates_from_query(text) || !ls_create_table_can_take_innodb(statement)) {
@@ -252,43 +213,25 @@ static bool convert_parsed(struct ls_parsed_create *statement, const struct ls_s
         give_warning();
         return ls_create_table_proceed(statement);
     }
-    if (c->needs_rewording) {
-        (void)ls_server_fail_statement(
-            "This table cannot be converted to InnoDB, because the statement has parameters or "
-            "variables, and also foreign keys or options of another storage engine. Create the "
-            "table first, and fill it with INSERT ... SELECT");
-        return false;
-    }
-    return ls_create_table_proceed_as_innodb(statement) && add_label(t, c->engine);
+    return ls_ddl_decide(&(struct ls_ddl_objections){.cannot_be_reworded = c->needs_rewording}) ==
+               WSREP_OK &&
+           ls_create_table_proceed_as_innodb(statement) && add_label(t, c->engine);
 }
 
 /* Returns what to do with the statement that begins. An asynchronous replica keeps the engines of
  * its primary: a second statement would take the GTID of the next one. */
-static enum ls_engine_policy choice_for_statement(void)
+static enum ls_engine_policy choice_for_statement(const struct ls_ddl_hooked *s)
 {
     const enum ls_engine_policy choice = ls_engine_choice();
 
     give_warning();
-    if (is_nested || choice == LS_ENGINES_KEEP || !ls_statement_session_uses_toi() ||
-        ls_statement_session_follows_primary()) {
+    if (state()->is_nested || choice == LS_ENGINES_KEEP || !s->is_replicated ||
+        s->follows_primary || !s->has_table || ls_conversion_is_servers_schema(s->table.db)) {
         return LS_ENGINES_KEEP;
     }
     const struct ls_parsed *parsed = ls_parsed_find(ls_server_connection());
-    takes_note = parsed != NULL && !ls_parsed_is_outermost(parsed, ls_server_connection());
+    state()->takes_note = parsed != NULL && !ls_parsed_is_outermost(parsed, ls_server_connection());
     return choice;
-}
-
-static bool find_table(const struct ls_sql_text *text, struct ls_table_name *out)
-{
-    struct ls_sql_text utf8 = *text;
-    char *copy = ls_nested_to_utf8(text->at, text->len, &utf8.len);
-
-    utf8.at = copy;
-    const struct ls_statement st = ls_statement_parse(&utf8);
-    const bool found = st.verb == LS_VERB_ALTER ? ls_statement_session_altered_table(&utf8, out)
-                                                : ls_statement_session_resolve(&st.object, out);
-    free(copy);
-    return found && !ls_conversion_is_servers_schema(out->db);
 }
 
 /* Rewords the statement also for its foreign keys. `indexes`: as for ls_ignored_keys_rewrite(). */
@@ -308,17 +251,42 @@ static void leave_out_foreign_keys(const struct ls_sql_text *text, const char *i
     }
 }
 
-static bool convert_create(struct ls_parsed_create *statement, const struct ls_sql_text *text,
-                           struct ls_engines_conversion *c, const struct ls_table_name *t)
+static bool convert_create(struct ls_parsed_create *statement, struct ls_ddl_hooked *s)
 {
-    if (c->is_like) {
-        return create_like(statement, text, t);
+    const struct ls_sql_text *text = &s->parse.text;
+
+    if (s->conversion.is_like) {
+        return create_like(statement, s);
     }
-    leave_out_foreign_keys(text, "", c);
+    leave_out_foreign_keys(text, "", &s->conversion);
     if (ls_clauses_have_parameter(text) || ls_engines_selects_variable(text)) {
-        return convert_parsed(statement, text, c, t);
+        return convert_parsed(statement, s);
     }
-    return convert(text, c, t);
+    return convert(text, &s->conversion, &s->table);
+}
+
+/* A table that the session may not see is left to the server's own error. */
+static const char *engine_of_model(struct ls_ddl_hooked *s)
+{
+    const struct ls_engines_conversion c =
+        ls_engines_convert(&ls_ddl_parse_utf8(&s->parse)->text, ls_session_default_engine());
+    char engine[LS_ENGINE_NAME_SIZE] = "";
+    struct ls_table_name model;
+
+    if (c.model.name.size > 0 && ls_statement_session_resolve(&c.model, &model) &&
+        !ls_statement_session_is_temporary(&model) && ls_table_facts_is_visible(&model)) {
+        ls_table_facts_engine(&model, engine);
+    }
+    free(c.text);
+    return ls_engines_convertible(engine, strlen(engine));
+}
+
+/* Judges a new table under cluster.other_engines=refuse. engine: NULL if it is none of the three.
+ */
+static bool may_have_engine(const struct ls_table_name *t, const char *engine)
+{
+    return ls_ddl_decide(&(struct ls_ddl_objections){.forbidden_engine = engine,
+                                                     .forbidden_table = t->table}) == WSREP_OK;
 }
 
 static bool has_foreign_keys(const struct ls_sql_text *text)
@@ -328,46 +296,35 @@ static bool has_foreign_keys(const struct ls_sql_text *text)
     return ls_lexer_seek(&s, "FOREIGN KEY|REFERENCES");
 }
 
-static bool create_by_choice(struct ls_parsed_create *statement)
+static bool create_by_choice(struct ls_parsed_create *statement, struct ls_ddl_hooked *s)
 {
-    const enum ls_engine_policy choice = choice_for_statement();
-    if (choice == LS_ENGINES_KEEP) {
+    const struct ls_engines_conversion *c = &s->conversion;
+    const enum ls_engine_policy choice = choice_for_statement(s);
+
+    if (choice == LS_ENGINES_KEEP || (c->text == NULL && !c->is_like)) {
         return ls_create_table_proceed(statement);
     }
-    const struct ls_sql_text text = ls_statement_session_text();
-    struct ls_engines_conversion c = ls_engines_convert(&text, ls_session_default_engine());
-    struct ls_table_name t;
-    bool ok;
-
-    if ((c.text == NULL && !c.is_like) || !find_table(&text, &t)) {
-        ok = ls_create_table_proceed(statement);
-    } else if (choice == LS_ENGINES_REFUSE && !ls_emptying_has_dropped(&t)) {
-        const char *engine = ls_engine_refusal_of_create(&text, &t);
-
-        if (engine != NULL) {
-            ok = ls_engine_refusal_fail(&t, engine);
-        } else { /* the engine of a temporary model shows only in its copy */
-            ok = c.is_like ? create_like(statement, &text, &t) : ls_create_table_proceed(statement);
-        }
-    } else {
-        ok = convert_create(statement, &text, &c, &t);
+    if (choice != LS_ENGINES_REFUSE || ls_emptying_has_dropped(&s->table)) {
+        return convert_create(statement, s);
     }
-    free(c.text);
-    return ok;
-}
+    const char *engine = c->is_like ? engine_of_model(s) : c->engine;
 
-static bool create_table(struct ls_parsed_create *statement)
-{
-    if (ls_create_select_refuses()) {
+    if (!may_have_engine(&s->table, engine != NULL && !finds_table(s) ? engine : NULL)) {
         return false;
     }
-    const struct ls_sql_text text = ls_statement_session_text();
-    const bool reserves_names = ls_sql_creates_from_query(&text) && has_foreign_keys(&text);
+    /* The engine of a temporary model shows only in its copy. */
+    return c->is_like ? create_like(statement, s) : ls_create_table_proceed(statement);
+}
+
+bool ls_to_innodb_create(struct ls_parsed_create *statement, struct ls_ddl_hooked *s)
+{
+    const bool reserves_names =
+        ls_sql_creates_from_query(&s->parse.text) && has_foreign_keys(&s->parse.text);
 
     if (reserves_names) {
         ls_open_creations_begin();
     }
-    const bool ok = create_by_choice(statement);
+    const bool ok = create_by_choice(statement, s);
     if (reserves_names) {
         ls_open_creations_end();
     }
@@ -411,7 +368,7 @@ static bool alter_converted(const struct ls_sql_text *text, struct ls_engines_co
     if (c->text != NULL) {
         *ok = execute(c->text, c->len);
     }
-    warning[0] = '\0';
+    state()->warning[0] = '\0';
     return c->text != NULL;
 }
 
@@ -425,8 +382,8 @@ static bool alter_engine(const struct ls_sql_text *text, struct ls_engines_conve
     if (strcmp(engine, "InnoDB") != 0) {
         return false;
     }
-    if (choice == LS_ENGINES_REFUSE) {
-        *ok = ls_engine_refusal_fail(t, c->engine);
+    if (choice == LS_ENGINES_REFUSE && !may_have_engine(t, c->engine)) {
+        *ok = false;
         return true;
     }
     if (ls_clauses_have_parameter(text)) {
@@ -437,31 +394,23 @@ static bool alter_engine(const struct ls_sql_text *text, struct ls_engines_conve
     return true;
 }
 
-bool ls_to_innodb_alter(void (*catch_up)(void), bool *ok)
+bool ls_to_innodb_alter(struct ls_ddl_hooked *s, void (*catch_up)(void), bool *ok)
 {
-    const enum ls_engine_policy choice = choice_for_statement();
+    const enum ls_engine_policy choice = choice_for_statement(s);
+    const struct ls_sql_text *text = &s->parse.text;
+    struct ls_engines_conversion *c = &s->conversion;
+
     if (choice == LS_ENGINES_KEEP) {
         return false;
     }
-    const struct ls_sql_text text = ls_statement_session_text();
-    struct ls_engines_conversion c = ls_engines_convert(&text, ls_session_default_engine());
     const bool depends_on_label = choice == LS_ENGINES_CONVERT &&
-                                  (has_foreign_keys(&text) || names_innodb(&text)) &&
-                                  !ls_clauses_have_parameter(&text);
-    struct ls_table_name t;
-    bool is_done = false;
-
-    if ((c.text != NULL || depends_on_label) && find_table(&text, &t)) {
-        catch_up();
-        is_done = c.text != NULL
-                      ? alter_engine(&text, &c, &t, choice, ok)
-                      : ls_to_innodb_has_converted(&t) && alter_converted(&text, &c, &t, ok);
+                                  (has_foreign_keys(text) || names_innodb(text)) &&
+                                  !ls_clauses_have_parameter(text);
+    if (c->text == NULL && !depends_on_label) {
+        return false;
     }
-    free(c.text);
-    return is_done;
-}
-
-void ls_to_innodb_start(void)
-{
-    ls_create_table_intercept(create_table);
+    catch_up();
+    return c->text != NULL
+               ? alter_engine(text, c, &s->table, choice, ok)
+               : ls_to_innodb_has_converted(&s->table) && alter_converted(text, c, &s->table, ok);
 }

@@ -5,20 +5,14 @@
 #include "plugin/provider/mariadb/server/abi/server.h"
 #include "plugin/provider/mariadb/server/abi/structs.h"
 #include "plugin/provider/mariadb/server/abi/symbols.h"
-#include "plugin/provider/mariadb/server/applier/edited_events.h"
-#include "plugin/provider/mariadb/server/checks/temporary.h"
 #include "plugin/provider/mariadb/server/session/session.h"
 #include "plugin/server/constants.h"
 #include "plugin/sql/statement.h"
-
-#include "wsrep/base/logger.h"
 
 #include <stdint.h>
 #include <stdio.h>
 #include <string.h>
 #include <strings.h>
-
-#define REASON_SIZE 512
 
 /* How the session has locked a table. */
 enum lock {
@@ -87,12 +81,13 @@ bool ls_refuse_name_of(const wsrep_key_t *key, struct ls_table_name *out)
 }
 
 /* enough: a set of enum lock. */
-static bool lacks_lock(const struct ls_table_name *n, unsigned enough, char reason[REASON_SIZE])
+static bool lacks_lock(const struct ls_table_name *n, unsigned enough,
+                       char reason[LS_REFUSE_REASON_SIZE])
 {
     if ((lock_of(n) & enough) != 0) {
         return false;
     }
-    snprintf(reason, REASON_SIZE,
+    snprintf(reason, LS_REFUSE_REASON_SIZE,
              "Under LOCK TABLES this statement needs table '%s.%s' locked WRITE, without an alias. "
              "Lock it so, or UNLOCK TABLES first",
              n->db, n->table);
@@ -101,7 +96,7 @@ static bool lacks_lock(const struct ls_table_name *n, unsigned enough, char reas
 
 /* Checks the first `tables` tables among the keys. */
 static bool lacks_locks(const wsrep_key_t *keys, size_t count, size_t tables, unsigned enough,
-                        char reason[REASON_SIZE])
+                        char reason[LS_REFUSE_REASON_SIZE])
 {
     struct ls_table_name n;
 
@@ -117,7 +112,7 @@ static bool lacks_locks(const wsrep_key_t *keys, size_t count, size_t tables, un
 }
 
 static bool conflicts_with_locks(const struct ls_server_text *text, const wsrep_key_t *keys,
-                                 size_t count, char reason[REASON_SIZE])
+                                 size_t count, char reason[LS_REFUSE_REASON_SIZE])
 {
     /* If the locks cannot be read, the statements of a dump must still pass. */
     const unsigned by_name = WRITE | WRITE_TWICE | UNKNOWN;
@@ -144,58 +139,29 @@ static bool conflicts_with_locks(const struct ls_server_text *text, const wsrep_
     case LS_LOCKS_FORBIDDEN:
         break;
     }
-    snprintf(reason, REASON_SIZE,
+    snprintf(reason, LS_REFUSE_REASON_SIZE,
              "This statement is not possible under LOCK TABLES: UNLOCK TABLES first");
     return true;
 }
 
-bool ls_refuse_statement(const wsrep_key_t *keys, size_t count, wsrep_buf_t events, bool held)
+/* The maintenance of partitions reports a missing lock as a row, so holding it does not help. */
+bool ls_refuse_lacks_lock(const wsrep_key_t *keys, size_t count, bool held,
+                          char reason[LS_REFUSE_REASON_SIZE])
 {
     const struct ls_server_text *text = ls_session_text();
-    char reason[REASON_SIZE];
 
-    if (text == NULL) {
-        return false;
-    }
-    /* The maintenance of partitions reports a missing lock as a row, so holding it does not help.
-     */
-    if (ls_server_holds_table_locks() &&
-        (!held || ls_statement_maintains_partitions(text->str, text->length)) &&
-        conflicts_with_locks(text, keys, count, reason)) {
-        return ls_server_fail_statement(reason);
-    }
-    if (ls_temporary_use_of(keys, count) == LS_TEMPORARY_MIXED) {
-        return ls_server_fail_statement(
-            "The other nodes lack this statement's temporary table, so no node has changed. Give "
-            "that table a statement of its own, or use an ordinary table");
-    }
-    if (ls_temporary_is_sent_in_part(events.ptr, events.len)) {
-        return ls_server_fail_statement(
-            "In this sql_mode the other nodes would get only a part of the temporary table's "
-            "definition, so no node has changed. Put SET STATEMENT sql_mode='' FOR before this "
-            "statement");
-    }
-    const char *misread =
-        ls_session_creates_table()
-            ? ls_generated_table_check_model((struct ls_piece){events.ptr, events.len})
-            : NULL;
-    if (misread != NULL) {
-        return ls_server_fail_statement(misread);
-    }
-    if (ls_server_autocommit_is_off() && ls_statement_exchanges(text->str, text->length)) {
-        return ls_server_fail_statement(
-            "EXCHANGE PARTITION would wait for its own lock: SET autocommit=1 first");
-    }
-    /* The server's check sets the client's error. */
-    if (ls_symbols.refuses_definer == NULL ||
-        !ls_statement_names_definer(text->str, text->length) ||
-        !ls_symbols.refuses_definer(ls_server_connection())) {
-        return false;
-    }
-    ls_warn("An account without the SET USER privilege tried to create a view or a trigger for "
-            "another definer: refused on all nodes. The client gets error 1205 (1227 in SHOW "
-            "WARNINGS). Grant SET USER, or omit the DEFINER clause");
-    return true;
+    return text != NULL && ls_server_holds_table_locks() &&
+           (!held || ls_statement_maintains_partitions(text->str, text->length)) &&
+           conflicts_with_locks(text, keys, count, reason);
+}
+
+bool ls_refuse_definer(void)
+{
+    const struct ls_server_text *text = ls_session_text();
+
+    return text != NULL && ls_symbols.refuses_definer != NULL &&
+           ls_statement_names_definer(text->str, text->length) &&
+           ls_symbols.refuses_definer(ls_server_connection());
 }
 
 bool ls_refuse_exchanges(void)

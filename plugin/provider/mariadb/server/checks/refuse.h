@@ -1,4 +1,4 @@
-/* Refuses TOI statements that the server would refuse, or hang in, only after they were ordered.
+/* Recognises TOI statements that the server would refuse, or hang in, only after they were ordered.
  * The other nodes would execute them, and this node would diverge. */
 #ifndef LS_PROVIDER_MARIADB_SERVER_CHECKS_REFUSE_H
 #define LS_PROVIDER_MARIADB_SERVER_CHECKS_REFUSE_H
@@ -8,11 +8,16 @@
 
 #include <stddef.h>
 
-/* For the statement of this thread's connection, whose keys and events these are. True: it must
- * not be ordered, and the client's error is set. held: the other nodes will wait for its clearance,
- * so LOCK TABLES is left to the server. DEFINER never is: a privilege must not depend on whether a
- * refusal is ordered in time. */
-bool ls_refuse_statement(const wsrep_key_t *keys, size_t count, wsrep_buf_t events, bool held);
+constexpr size_t LS_REFUSE_REASON_SIZE = 512;
+
+/* Whether the statement of this thread's connection, whose keys these are, conflicts with its LOCK
+ * TABLES. Writes the client's error if so. held: the other nodes will wait for its clearance, so
+ * the check is mostly left to the server. */
+bool ls_refuse_lacks_lock(const wsrep_key_t *keys, size_t count, bool held,
+                          char reason[LS_REFUSE_REASON_SIZE]);
+/* Has the server check the DEFINER of that statement. True: it has set the client's error. A held
+ * statement is checked too: a privilege must not depend on whether a refusal is ordered in time. */
+bool ls_refuse_definer(void);
 
 /* The names in such a key. False for that of a whole database, whose table is empty. */
 bool ls_refuse_name_of(const wsrep_key_t *key, struct ls_table_name *out);

@@ -1,7 +1,6 @@
 /* See public_session.h. */
 #include "plugin/provider/mariadb/server/session/public_session.h"
 
-#include "plugin/provider/mariadb/formats/rewrite.h"
 #include "plugin/provider/mariadb/server/abi/server.h"
 #include "plugin/provider/mariadb/server/abi/symbols.h"
 #include "plugin/provider/mariadb/server/session/client_text.h"
@@ -169,26 +168,22 @@ static void query(const struct ls_statement *st, const wsrep_key_t *keys, size_t
     }
 }
 
-void ls_public_session_begin(const wsrep_key_t *keys, size_t count, wsrep_buf_t events)
+void ls_public_session_begin(const struct ls_statement *st, unsigned collation,
+                             const wsrep_key_t *keys, size_t count)
 {
-    struct ls_rewrite_query q;
-
-    if (ls_server_connection() == NULL || !ls_rewrite_read(events.ptr, events.len, &q)) {
+    if (ls_server_connection() == NULL) {
         return;
     }
-    const struct ls_statement st = ls_statement_parse(&q.text);
     session = (struct ls_public_session){
-        .command = ls_command_of(&st),
-        .creates_sequence = st.verb == LS_VERB_CREATE && st.target == LS_ON_SEQUENCE,
-        .charset = ls_symbols.charset != NULL && q.session.client != 0
-                       ? ls_symbols.charset(q.session.client, 0)
-                       : NULL};
+        .command = ls_command_of(st),
+        .creates_sequence = st->verb == LS_VERB_CREATE && st->target == LS_ON_SEQUENCE,
+        .charset =
+            ls_symbols.charset != NULL && collation != 0 ? ls_symbols.charset(collation, 0) : NULL};
     session.text.str = ls_client_text(&session.text.length);
-    if (ls_symbols.sql != NULL && holds_nothing(&st)) {
-        query(&st, keys, count);
+    if (ls_symbols.sql != NULL && holds_nothing(st)) {
+        query(st, keys, count);
     }
     is_open = true;
-    free(q.memory);
 }
 
 void ls_public_session_end(void)

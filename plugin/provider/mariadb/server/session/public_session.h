@@ -31,8 +31,9 @@ struct ls_public_session {
 /* Whether the session is known to hold no lock, when the server passes its statement. */
 bool ls_public_session_holds_no_lock(void);
 
-/* Reads the session, before its statement is ordered. */
-void ls_public_session_begin(const wsrep_key_t *keys, size_t count, wsrep_buf_t events);
+/* Reads the session, before its statement is ordered. collation: the client's, or 0. */
+void ls_public_session_begin(const struct ls_statement *st, unsigned collation,
+                             const wsrep_key_t *keys, size_t count);
 void ls_public_session_end(void);
 
 /* Returns what was read, or NULL outside those two calls. */
