@@ -67,6 +67,7 @@
 #define LS_WSREP_SYNC_WAIT_BEFORE_SHOW 8
 #define LS_F_UNLCK 2 /* the type with which external_lock() ends a statement */
 #define LS_NAME_LEN 192
+#define LS_OPTION_QUOTE_SHOW_CREATE (1LL << 11)
 #define LS_OPTION_SAFE_UPDATES (1LL << 16)
 #define LS_OPTION_BIN_LOG (1LL << 18)
 #define LS_OPTION_NOT_AUTOCOMMIT (1LL << 19)

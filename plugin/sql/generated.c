@@ -44,7 +44,7 @@ static bool has_radix(const struct ls_lexer *s, char letter, const char *digits)
            span(s, 2, digits) == s->size - 2;
 }
 
-static bool is_literal(const struct ls_lexer *s)
+bool ls_generated_is_misread(const struct ls_lexer *s)
 {
     const size_t mantissa = span(s, 0, DIGITS);
 
@@ -58,7 +58,7 @@ bool ls_generated_has_misread_name(const struct ls_sql_text *text)
     bool expects_name = false, in_references = false;
 
     for (struct ls_lexer s = ls_lexer_begin(text); s.size > 0; ls_lexer_next(&s)) {
-        if (expects_name && is_literal(&s)) {
+        if (expects_name && ls_generated_is_misread(&s)) {
             return true;
         }
         in_references = ls_lexer_is(&s, "REFERENCES") ||

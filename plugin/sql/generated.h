@@ -12,8 +12,9 @@ uint64_t ls_generated_sql_mode(uint64_t of_session);
 /* Whether it creates a permanent table from a list of columns alone. */
 bool ls_generated_is_table(const struct ls_sql_text *text);
 
-/* Whether a name has no quotes, although the parser takes it for a number or a character set. The
- * server prints it so under sql_quote_show_create=OFF. */
+/* Whether the parser takes this word for a number or a character set, if it has no quotes. */
+bool ls_generated_is_misread(const struct ls_lexer *s);
+/* Whether a name is such a word. The server prints it so under sql_quote_show_create=OFF. */
 bool ls_generated_has_misread_name(const struct ls_sql_text *text);
 
 /* Whether a default, or a member of an ENUM or SET, has a question mark. The server prints one for

@@ -138,6 +138,7 @@ ls_test(test_change_rule SOURCES provider/test_change_rule.c LINK ls_provider Pk
 ls_test(test_objects SOURCES provider/test_objects.c LINK ls_provider PkgConfig::CMOCKA)
 ls_test(test_comparisons SOURCES provider/test_comparisons.c LINK ls_provider PkgConfig::CMOCKA)
 ls_test(test_head SOURCES sql/test_head.c LINK ls_sql PkgConfig::CMOCKA)
+ls_test(test_new_columns SOURCES sql/test_new_columns.c LINK ls_sql PkgConfig::CMOCKA)
 ls_test(test_command SOURCES sql/test_command.c LINK ls_sql PkgConfig::CMOCKA)
 ls_test(test_assignments SOURCES sql/test_assignments.c LINK ls_sql PkgConfig::CMOCKA)
 ls_test(test_needs SOURCES sql/test_needs.c LINK ls_sql PkgConfig::CMOCKA)

@@ -270,11 +270,11 @@ static void tell(struct ls_provider *p, const struct ls_trx *trx, uint32_t flags
         atomic_fetch_add(&p->counters.local_cert_failures, 1);
         break;
     case LS_TELL_CLIENT:
-        tell_client(flags, r.text);
+        tell_client(flags, ls_client_replace_reword(r.text));
         break;
     case LS_TELL_DIFFERENCE:
         snprintf(text, sizeof(text), "Rolled back, and no node has changed. %s", r.text);
-        tell_client(flags, text);
+        tell_client(flags, ls_client_replace_reword(text));
         break;
     case LS_TELL_LOG:
         ls_info("Transaction %llu is rolled back: %s", (unsigned long long)trx->id, r.text);

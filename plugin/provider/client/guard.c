@@ -11,6 +11,7 @@
 #include "plugin/provider/ddl/table_facts.h"
 #include "plugin/provider/mariadb/server/abi/server.h"
 #include "plugin/provider/mariadb/server/applier/apply_failure.h"
+#include "plugin/provider/mariadb/server/applier/edited_events.h"
 #include "plugin/provider/mariadb/server/checks/write_faults.h"
 #include "plugin/provider/mariadb/server/schema/frm_file.h"
 #include "plugin/provider/mariadb/server/schema/table_traits.h"
@@ -208,17 +209,30 @@ static void expect_replacement(struct ls_provider *p, const struct ls_sql_text *
     }
 }
 
+/* Returns the error that the commit would get for the new table's definition, or NULL. */
+static const char *foresee_definition(const struct statement *s, const char *db, const char *table)
+{
+    if (!ls_sql_creates_from_query(&s->text)) {
+        return NULL;
+    }
+    const char *own = ls_generated_table_foresee(&s->head);
+
+    return own != NULL ? own : ls_generated_table_foresee_copy(s->head.body, db, table);
+}
+
 /* The tables of the SELECT are locked before the old table is dropped. So a replacement that would
  * be refused later can keep it. */
-static void check_replacement(struct ls_provider *p)
+static void check_replacement(struct ls_provider *p, const char *db, const char *table)
 {
     const struct statement s = read_statement();
 
     if (ls_statement_replaces_table(s.text.at, s.text.len)) {
+        const char *fault = asks_for_unkeyed(&s) ? unkeyed : foresee_definition(&s, db, table);
+
         if (ls_replica_refuses_write(p)) {
             ls_guarded_session_stop(NULL);
-        } else if (asks_for_unkeyed(&s)) {
-            ls_guarded_session_stop(unkeyed);
+        } else if (fault != NULL) {
+            ls_guarded_session_stop(fault);
         } else {
             expect_replacement(p, &s.text);
         }
@@ -282,7 +296,7 @@ static void locks(const char *user, const char *db, const char *table, bool writ
         return;
     }
     if (creates) {
-        check_replacement(p);
+        check_replacement(p, db, table);
     }
     if (creates && !ls_server_is_killed()) {
         check_definition();

@@ -34,6 +34,8 @@ static const struct row refusals[] = {
     TOLD(REFUSED, "Run DROP TABLE first", .from_query.replaces_tied_table = true),
     TOLD(REFUSED, "although wsrep_mode", .from_query.sends_no_rows = true),
     TOLD(REFUSED, "crash-safe Aria", .from_query.is_crash_safe_aria = true),
+    TOLD("formula", "", .from_query.formula = "formula"),
+    TOLD("definition", "", .from_query.definition = "definition"),
 
     TOLD("Table 't' asks for storage engine Aria,", "", .forbidden_engine = "Aria",
          .forbidden_table = "t"),

@@ -3,17 +3,24 @@
 
 #include "plugin/provider/ddl/table_facts.h"
 #include "plugin/provider/mariadb/server/abi/server.h"
+#include "plugin/provider/mariadb/server/applier/edited_events.h"
 #include "plugin/provider/mariadb/server/schema/foreign_keys.h"
+#include "plugin/provider/mariadb/server/schema/formula_tables.h"
 #include "plugin/provider/mariadb/server/schema/frm_file.h"
+#include "plugin/provider/mariadb/server/session/formula_settings.h"
 #include "plugin/provider/mariadb/server/session/session.h"
 #include "plugin/provider/mariadb/server/session/statement_session.h"
 #include "plugin/provider/transparent/engine_choice.h"
 #include "plugin/sql/engines.h"
 #include "plugin/sql/local_writes.h"
 #include "plugin/sql/misread.h"
+#include "plugin/sql/new_columns.h"
 
 #include <stdlib.h>
 #include <string.h>
+
+constexpr unsigned VIEWS_MAX = 32; /* that are read for one statement */
+static_assert(LS_FORMULA_TABLES_TEXT_SIZE <= LS_DDL_TEXT_SIZE);
 
 /* The server replicates the definition as SHOW CREATE TABLE prints it in the session's sql_mode. */
 static bool loses_options(const struct ls_sql_text *text)
@@ -68,18 +75,66 @@ static bool may_have_parent(const struct ls_table_name *t)
  * name that table, but that its foreign keys or the names of its triggers forbid (rule 42). */
 static bool is_tied(const struct ls_table_name *t)
 {
-    return ls_frm_has_file(t->db, t->table, "frm") &&
-           (ls_frm_has_file(t->db, t->table, "TRG") || may_have_parent(t)) &&
+    return (ls_frm_has_file(t->db, t->table, "TRG") || may_have_parent(t)) &&
            ls_table_facts_is_visible(t);
 }
 
-void ls_create_select_examine(const struct ls_ddl_hooked *s, struct ls_ddl_objections *o)
+struct search {
+    struct ls_lexer query;
+    unsigned views;
+    const char *error;
+};
+
+/* The server has qualified the names in a view's query. */
+static bool copies_in_part(void *ctx, const struct ls_sql_name *name)
 {
+    struct search *s = ctx;
+    const struct ls_lexer query = s->query;
+    struct ls_table_name t;
+
+    if (!ls_statement_session_resolve(name, &t) || !ls_frm_has_file(t.db, t.table, "frm") ||
+        ls_statement_session_is_temporary(&t)) {
+        return false;
+    }
+    char *view = ls_frm_read_view_query(t.db, t.table);
+    if (view == NULL) {
+        s->error = ls_generated_table_foresee_copy(query, t.db, t.table);
+    } else if (s->views++ < VIEWS_MAX) {
+        s->query = ls_lexer_of(view);
+        (void)ls_new_columns_have_source(s->query, copies_in_part, s);
+        s->query = query;
+    }
+    free(view);
+    return s->error != NULL;
+}
+
+/* Foresees the refusals that the new table's definition would get at its first lock or at the
+ * commit. Those checks stay, and are exact. */
+static void foresee(struct ls_ddl_hooked *s, struct ls_ddl_objections *o)
+{
+    const uint32_t read = ls_new_columns_kept_formulas(&s->parse.head, ls_frm_settings_read_by);
+    struct search search = {.query = ls_lexer_begin(&ls_ddl_parse_utf8(&s->parse)->text),
+                            .error = ls_generated_table_foresee(&s->parse.head)};
+
+    if (read != 0 && ls_formula_settings_of_session(read) != 0) {
+        ls_formula_tables_word(s->table.table, read, o->from_query.formula);
+    }
+    if (search.error == NULL) {
+        (void)ls_new_columns_have_source(search.query, copies_in_part, &search);
+    }
+    o->from_query.definition = search.error;
+}
+
+void ls_create_select_examine(struct ls_ddl_hooked *s, struct ls_ddl_objections *o)
+{
+    const bool replaces = s->parse.head.or_replace && !s->follows_primary;
+
     o->from_query.adds_partitions_itself = ls_sql_adds_partitions_itself(&s->parse.text);
     o->from_query.loses_options = loses_options(&s->parse.text);
-    if (s->parse.head.or_replace && !s->follows_primary) {
-        o->from_query.replaces_in_vain = replaces_in_vain(&s->conversion);
-        o->from_query.replaces_tied_table = s->has_table && is_tied(&s->table);
-    }
+    o->from_query.replaces_in_vain = replaces && replaces_in_vain(&s->conversion);
     examine_engine(s, o);
+    if (replaces && s->has_table && ls_frm_has_file(s->table.db, s->table.table, "frm")) {
+        o->from_query.replaces_tied_table = is_tied(&s->table);
+        foresee(s, o);
+    }
 }

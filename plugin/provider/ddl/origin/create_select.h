@@ -6,6 +6,6 @@
 #include "plugin/provider/ddl/origin/request.h"
 
 /* Finds what speaks against such a statement of a client, before it begins. */
-void ls_create_select_examine(const struct ls_ddl_hooked *s, struct ls_ddl_objections *o);
+void ls_create_select_examine(struct ls_ddl_hooked *s, struct ls_ddl_objections *o);
 
 #endif

@@ -348,7 +348,7 @@ static bool alter_table(struct ls_parsed_alter *statement)
 }
 
 /* Any other CREATE TABLE is a TOI statement, and is judged as such. */
-static bool may_create(const struct ls_ddl_hooked *s)
+static bool may_create(struct ls_ddl_hooked *s)
 {
     if (!s->is_replicated || !ls_sql_creates_from_query(&s->parse.text)) {
         return true;

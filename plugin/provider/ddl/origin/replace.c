@@ -21,6 +21,7 @@
 #include "wsrep/os/clock.h"
 #include "wsrep/os/thread.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -204,6 +205,18 @@ void ls_client_replace_fails_early(struct ls_provider *p)
 const struct ls_table_name *ls_client_replace_table(void)
 {
     return own()->open != NULL ? &own()->open->name : NULL;
+}
+
+const char *ls_client_replace_reword(const char *error)
+{
+    static const char unchanged[] = "Rolled back, and no node has changed.";
+
+    if (own()->open == NULL || strncmp(error, unchanged, strlen(unchanged)) != 0) {
+        return error;
+    }
+    snprintf(own()->error, sizeof(own()->error),
+             "Rolled back, but OR REPLACE has dropped the old table.%s", error + strlen(unchanged));
+    return own()->error;
 }
 
 /* A statement that this node has not begun by now conflicts with the table's key instead. */

@@ -24,6 +24,10 @@ void ls_client_replace_fails_early(struct ls_provider *p);
 /* The table that this thread's statement replaces, or NULL. An empty name stands for any. */
 const struct ls_table_name *ls_client_replace_table(void);
 
+/* Returns the client's error for a refused commit of this thread. If that has dropped a table, the
+ * error no longer says that no node has changed. */
+const char *ls_client_replace_reword(const char *error);
+
 /* Before this thread's write-set is sent. True: it must fail with a deadlock error, because a new
  * foreign key may keep the other nodes from dropping the old table. */
 bool ls_client_replace_refuses_commit(struct ls_provider *p, struct ls_trx *trx);

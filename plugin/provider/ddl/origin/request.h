@@ -113,6 +113,7 @@ struct ls_ddl_outer {
         bool follows_events; /* of the audit interface */
         bool is_expected;    /* it has a mark of its own in grastate.dat */
         struct ls_replacement *open;
+        char error[LS_DDL_TEXT_SIZE];
     } replacing;
 };
 

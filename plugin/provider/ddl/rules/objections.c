@@ -132,6 +132,8 @@ struct ls_ddl_plan ls_ddl_judge(const struct ls_ddl_objections *o)
         REFUSE(o->from_query.is_crash_safe_aria,
                REFUSED "With log_bin, the server cannot replicate this statement for a crash-safe "
                        "Aria table" IN_TWO_STEPS),
+        REFUSE(o->from_query.formula[0] != '\0', "%s", o->from_query.formula),
+        REFUSE(o->from_query.definition != NULL, "%s", o->from_query.definition),
 
         REFUSE(o->forbidden_engine != NULL,
                "Table '%s' asks for storage engine %s, which cluster.other_engines=refuse forbids. "

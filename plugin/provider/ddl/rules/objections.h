@@ -49,6 +49,9 @@ struct ls_ddl_objections {
         bool replaces_tied_table;
         bool sends_no_rows;
         bool is_crash_safe_aria;
+        /* The client's errors that it would get only after it has dropped the old table. */
+        char formula[LS_DDL_TEXT_SIZE];
+        const char *definition;
     } from_query;
 
     /* Of a new table outside InnoDB. */

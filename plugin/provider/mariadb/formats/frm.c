@@ -15,6 +15,7 @@
 
 #include "plugin/server/constants.h"
 #include "plugin/sql/functions.h"
+#include "wsrep/base/alloc.h"
 #include "wsrep/base/cursor.h"
 
 #include <ctype.h>
@@ -314,7 +315,7 @@ static uint32_t traits_of_dates(const struct columns *columns, size_t column,
 }
 
 /* A function that is not known to be pure may read any setting. */
-static uint32_t settings_read_by(const char *text, size_t len)
+uint32_t ls_frm_settings_read_by(const char *text, size_t len)
 {
     uint32_t traits = 0;
 
@@ -347,7 +348,7 @@ static uint32_t traits_of_formulas(const struct columns *columns, uint64_t *date
         if (!r.failed && kind <= LS_VCOL_GENERATED_STORED && column < columns->count) {
             const bool is_zoned = is_timestamp(columns, column) || reads_zone(columns, text, len);
 
-            traits |= settings_read_by(text, len) | (is_zoned ? LS_TRAIT_ZONED_COLUMN : 0);
+            traits |= ls_frm_settings_read_by(text, len) | (is_zoned ? LS_TRAIT_ZONED_COLUMN : 0);
             traits |= traits_of_dates(columns, column, (struct ls_piece){text, len}, dated);
         }
     }
@@ -758,10 +759,36 @@ bool ls_frm_columns(const void *bytes, size_t size, char *const *names, size_t c
     return ok;
 }
 
-static bool all_members(const struct columns *columns, const uint8_t *column, unsigned collation,
-                        ls_frm_value_test *test)
+/* number: from 0. The name is empty if the list has none. */
+static struct ls_piece name_of_column(const struct columns *columns, size_t number)
 {
-    struct ls_frm_value v = {.collation = collation,
+    struct ls_reader r = columns->names;
+    const int separator = ls_get_u8(&r);
+
+    for (size_t i = 0; !r.failed && ls_reader_left(&r) > 0; i++) {
+        const uint8_t *end = memchr(r.pos, separator, ls_reader_left(&r));
+        if (end == NULL) {
+            break;
+        }
+        const struct ls_piece name = {r.pos, (size_t)(end - r.pos)};
+        if (i == number) {
+            return name;
+        }
+        (void)ls_get_view(&r, name.len + 1);
+    }
+    return (struct ls_piece){"", 0};
+}
+
+struct value_test {
+    ls_frm_value_test *passes;
+    void *ctx;
+};
+
+static bool all_members(const struct columns *columns, const uint8_t *column, struct ls_piece name,
+                        unsigned collation, struct value_test test)
+{
+    struct ls_frm_value v = {.column = name,
+                             .collation = collation,
                              .is_member = true,
                              .is_hex = (size_at(column, COLUMN_SIZE, COLUMN_FLAGS_AT) &
                                         LS_FIELDFLAG_FRM_HEX_ENCODED_TYPELIB) != 0};
@@ -777,7 +804,7 @@ static bool all_members(const struct columns *columns, const uint8_t *column, un
             return false;
         }
         v.bytes = (struct ls_piece){r.pos, (size_t)(end - r.pos)};
-        if (!test(&v)) {
+        if (!test.passes(test.ctx, &v)) {
             return false;
         }
         (void)ls_get_view(&r, v.bytes.len + 1);
@@ -786,8 +813,8 @@ static bool all_members(const struct columns *columns, const uint8_t *column, un
 }
 
 /* Whether the column's default passes the test. `row` must be at the defaults. */
-static bool passes_default(struct ls_reader row, const uint8_t *column,
-                           const struct ls_index_part *part, ls_frm_value_test *test)
+static bool passes_default(struct ls_reader row, const uint8_t *column, struct ls_piece name,
+                           const struct ls_index_part *part, struct value_test test)
 {
     size_t len = part->width;
 
@@ -795,29 +822,34 @@ static bool passes_default(struct ls_reader row, const uint8_t *column,
     if (part->type == LS_TYPE_VARCHAR) {
         len = part->width > UINT8_MAX ? ls_get_u16(&row) : ls_get_u8(&row);
     }
-    const struct ls_frm_value v = {{ls_get_view(&row, len), len}, .collation = part->collation};
-    return !row.failed && test(&v);
+    const struct ls_frm_value v = {
+        .bytes = {ls_get_view(&row, len), len}, .column = name, .collation = part->collation};
+    return !row.failed && test.passes(test.ctx, &v);
 }
 
-static bool all_default_formulas(struct ls_reader r, ls_frm_value_test *test)
+static bool all_default_formulas(const struct columns *columns, struct value_test test)
 {
+    struct ls_reader r = columns->formulas;
+
     while (!r.failed && ls_reader_left(&r) > 0) {
         const unsigned kind = ls_get_u8(&r);
-        (void)ls_get_u16(&r); /* the column */
+        const size_t number = ls_get_u16(&r);
         const size_t len = ls_get_u16(&r);
         (void)ls_get_view(&r, ls_get_u8(&r));
-        const struct ls_frm_value v = {{ls_get_view(&r, len), len},
+        const struct ls_frm_value v = {.bytes = {ls_get_view(&r, len), len},
+                                       .column = name_of_column(columns, number),
                                        .collation = LS_COLLATION_UTF8MB4};
 
-        if (!r.failed && kind == LS_VCOL_DEFAULT && !test(&v)) {
+        if (!r.failed && kind == LS_VCOL_DEFAULT && !test.passes(test.ctx, &v)) {
             return false;
         }
     }
     return !r.failed;
 }
 
-bool ls_frm_all_values(const void *bytes, size_t size, ls_frm_value_test *test)
+bool ls_frm_all_values(const void *bytes, size_t size, ls_frm_value_test *passes, void *ctx)
 {
+    const struct value_test test = {passes, ctx};
     struct ls_reader indexes, header = reader_at(bytes, size, INDEXES_SIZE_AT);
     const struct ls_reader row =
         reader_at(bytes, size, size_at(bytes, size, INDEXES_AT) + ls_get_u32(&header));
@@ -831,10 +863,44 @@ bool ls_frm_all_values(const void *bytes, size_t size, ls_frm_value_test *test)
 
         describe_column(&columns, i + 1, &part);
         if (part.type == LS_TYPE_ENUM || part.type == LS_TYPE_SET) {
-            ok = all_members(&columns, column, part.collation, test);
+            ok = all_members(&columns, column, name_of_column(&columns, i), part.collation, test);
         } else if (part.type == LS_TYPE_CHAR || part.type == LS_TYPE_VARCHAR) {
-            ok = passes_default(row, column, &part, test);
+            ok = passes_default(row, column, name_of_column(&columns, i), &part, test);
         }
     }
-    return ok && all_default_formulas(columns.formulas, test);
+    return ok && all_default_formulas(&columns, test);
+}
+
+bool ls_frm_any_column(const void *bytes, size_t size, ls_frm_name_test *test, void *ctx)
+{
+    struct ls_reader indexes;
+    struct columns columns = {};
+    unsigned index_count;
+    const bool ok = read_head(bytes, size, &columns, &indexes, &index_count);
+
+    for (size_t i = 0; ok && i < columns.count; i++) {
+        if (test(ctx, name_of_column(&columns, i))) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* The query is the second line. An escape stands only in a literal or in an odd name, so dropping
+ * its backslash is exact enough. */
+char *ls_frm_view_query(const void *bytes, size_t size)
+{
+    static const char start[] = "TYPE=VIEW\nquery=";
+    const char *text = bytes;
+    size_t len = 0;
+
+    if (size < strlen(start) || memcmp(text, start, strlen(start)) != 0) {
+        return NULL;
+    }
+    char *query = ls_alloc(size);
+    for (size_t i = strlen(start); i < size && text[i] != '\n'; i++) {
+        i += text[i] == '\\' && i + 1 < size;
+        query[len++] = text[i];
+    }
+    return query;
 }

@@ -61,14 +61,26 @@ bool ls_frm_columns(const void *bytes, size_t size, char *const *names, size_t c
 /* A member of an ENUM or SET, the default of a CHAR or VARCHAR, or the formula of a default. */
 struct ls_frm_value {
     struct ls_piece bytes;
+    struct ls_piece column; /* its name */
     unsigned collation;
     bool is_member;
     bool is_hex; /* a flag says that the member is stored in hexadecimal digits */
 };
 
-typedef bool ls_frm_value_test(const struct ls_frm_value *v);
+typedef bool ls_frm_value_test(void *ctx, const struct ls_frm_value *v);
 
 /* Whether the bytes define a table, and each such value of it passes the test. */
-bool ls_frm_all_values(const void *bytes, size_t size, ls_frm_value_test *test);
+bool ls_frm_all_values(const void *bytes, size_t size, ls_frm_value_test *test, void *ctx);
+
+typedef bool ls_frm_name_test(void *ctx, struct ls_piece name);
+
+/* Whether the bytes define a table, and the test holds for the name of one of its columns. */
+bool ls_frm_any_column(const void *bytes, size_t size, ls_frm_name_test *test, void *ctx);
+
+/* Returns the query of a view in UTF-8, for free(). NULL: the bytes define none. */
+char *ls_frm_view_query(const void *bytes, size_t size);
+
+/* Returns those of LS_TRAITS_OF_SETTINGS that a generated column with this formula has. */
+uint32_t ls_frm_settings_read_by(const char *text, size_t len);
 
 #endif

@@ -43,7 +43,8 @@ struct ls_series {
     struct ls_sequence_layout sequence;
     /* An applier reads the columns that an event lacks before it computes an indexed one. */
     bool completes_virtual_columns;
-    bool reuses_redo_buffers; /* log_t::write_buf() uses them as hooks/redo_write.h says */
+    bool prints_binary_as_hex; /* a default, in SHOW CREATE TABLE */
+    bool reuses_redo_buffers;  /* log_t::write_buf() uses them as hooks/redo_write.h says */
 };
 
 static const struct ls_series ls_series_table[] = {
@@ -136,6 +137,7 @@ static const struct ls_series ls_series_table[] = {
                   .type = 136,
                   .is_unsigned = 140},
      .completes_virtual_columns = false,
+     .prints_binary_as_hex = true,
      .reuses_redo_buffers = true},
     {.number = 1203,
      .oldest_tested = 120303,
@@ -168,6 +170,7 @@ static const struct ls_series ls_series_table[] = {
                   .type = 136,
                   .is_unsigned = 140},
      .completes_virtual_columns = false,
+     .prints_binary_as_hex = true,
      .reuses_redo_buffers = true},
 };
 

@@ -251,6 +251,11 @@ bool ls_server_skips_unique_checks(void)
     return has_option(LS_OPTION_RELAXED_UNIQUE_CHECKS);
 }
 
+bool ls_server_quotes_names(void)
+{
+    return has_option(LS_OPTION_QUOTE_SHOW_CREATE);
+}
+
 bool ls_server_is_in_transaction(void)
 {
     return has_option(LS_OPTION_NOT_AUTOCOMMIT | LS_OPTION_BEGIN);

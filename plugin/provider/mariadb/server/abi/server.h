@@ -58,6 +58,7 @@ bool ls_server_is_killed(void); /* this thread's connection */
 bool ls_server_holds_table_locks(void);
 bool ls_server_autocommit_is_off(void);
 bool ls_server_skips_unique_checks(void); /* as a dump does */
+bool ls_server_quotes_names(void);        /* sql_quote_show_create */
 /* Whether the session has run BEGIN, or has autocommit off. */
 bool ls_server_is_in_transaction(void);
 /* Whether it executes a prepared statement with an array of parameters. */

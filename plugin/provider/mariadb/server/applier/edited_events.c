@@ -13,13 +13,16 @@
 #include "plugin/binlog/table_writes.h"
 #include "plugin/binlog/version_ends.h"
 #include "plugin/binlog/write.h"
+#include "plugin/provider/mariadb/server/session/statement_session.h"
 #include "plugin/server/constants.h"
 #include "plugin/sql/generated.h"
+#include "plugin/sql/new_columns.h"
 #include "plugin/sql/rewrite.h"
 #include "plugin/sql/statement.h"
 #include "wsrep/base/alloc.h"
 #include "wsrep/base/assert.h"
 #include "wsrep/base/logger.h"
+#include "wsrep/base/text.h"
 #include "wsrep/os/mapping.h"
 #include "wsrep/os/spill.h"
 #include "wsrep/os/thread.h"
@@ -221,6 +224,10 @@ constexpr size_t CHARACTER_MAX = 4;
     "The other nodes would get a question mark for each emoji, or other character or byte "        \
     "outside utf8mb3, in a default, ENUM or SET. "
 
+static const char misread_name[] = "Rolled back. " MISREAD_NAME;
+static const char lost_character[] =
+    "Rolled back. " LOST_CHARACTER "Create the table first, and fill it with INSERT ... SELECT";
+
 struct definition {
     struct ls_binlog_event event;
     struct ls_query query; /* its `inflated` is for free() */
@@ -289,7 +296,7 @@ static bool fits_as_hex(struct ls_piece hex, const void *charset)
 
 /* The server prints a binary member as it is, and takes a binary default for utf8mb4. The file has
  * members in hexadecimal digits also if their character set has no single bytes. */
-static bool is_printable(const struct ls_frm_value *v)
+static bool is_printable(void *ctx, const struct ls_frm_value *v)
 {
     const bool is_binary = v->collation == LS_COLLATION_BINARY;
     const void *charset = ls_symbols.charset(is_binary ? LS_COLLATION_UTF8MB4 : v->collation, 0);
@@ -305,6 +312,11 @@ static bool is_printable(const struct ls_frm_value *v)
     return is_binary || (is_hex ? fits_as_hex(v->bytes, charset) : fits_utf8mb3(v->bytes, charset));
 }
 
+static bool can_convert(void)
+{
+    return ls_symbols.charset != NULL && ls_symbols.convert != NULL && ls_symbols.utf8mb3 != NULL;
+}
+
 static bool is_printed_whole(const struct definition *d)
 {
     const struct ls_sql_name name = ls_statement_parse(&d->text).object;
@@ -315,8 +327,7 @@ static bool is_printed_whole(const struct definition *d)
         (void)ls_lexer_unquote(&name.db, db, sizeof(db));
     }
     (void)ls_lexer_unquote(&name.name, table, sizeof(table));
-    return ls_symbols.charset != NULL && ls_symbols.convert != NULL && ls_symbols.utf8mb3 != NULL &&
-           ls_frm_read_values(db, table, is_printable);
+    return can_convert() && ls_frm_read_values(db, table, is_printable, NULL);
 }
 
 const char *ls_generated_table_correct(void *events, size_t size)
@@ -328,10 +339,9 @@ const char *ls_generated_table_correct(void *events, size_t size)
         return NULL;
     }
     if (ls_generated_has_misread_name(&d.text)) {
-        error = "Rolled back. " MISREAD_NAME;
+        error = misread_name;
     } else if (ls_generated_has_question_mark(&d.text) && !is_printed_whole(&d)) {
-        error = "Rolled back. " LOST_CHARACTER
-                "Create the table first, and fill it with INSERT ... SELECT";
+        error = lost_character;
     }
     free(d.query.inflated);
     ls_rewrite_as_generated((uint8_t *)events + (d.event.bytes - (const uint8_t *)events),
@@ -356,4 +366,85 @@ const char *ls_generated_table_check_model(struct ls_piece events)
     }
     free(d.query.inflated);
     return error;
+}
+
+/* ---- such a definition, before its statement begins ---- */
+
+static bool prints_as_hex(void)
+{
+    return ls_series() != NULL && ls_series()->prints_binary_as_hex;
+}
+
+static bool has_long_character(const char *text, size_t len)
+{
+    uint32_t code;
+
+    for (size_t i = 0; i < len; i++) {
+        if (ls_text_decode_utf8(text + i, len - i, &code) == LS_TEXT_UTF8_MAX_BYTES) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* A node without patches does not know the client's character set, and takes it for utf8mb4. */
+static bool is_lost(const struct ls_column_literal *literal)
+{
+    const struct ls_piece bytes = {literal->bytes, literal->len};
+    const void *client = literal->is_hex ? NULL : ls_statement_session_charset();
+
+    if (literal->is_binary && literal->is_hex) {
+        return !prints_as_hex() &&
+               !fits_utf8mb3(bytes, ls_symbols.charset(LS_COLLATION_UTF8MB4, 0));
+    }
+    if (literal->is_binary && prints_as_hex()) {
+        return false;
+    }
+    return client != NULL ? !fits_utf8mb3(bytes, client)
+                          : has_long_character(literal->bytes, literal->len);
+}
+
+const char *ls_generated_table_foresee(const struct ls_statement *st)
+{
+    if (!ls_server_quotes_names() && ls_new_columns_may_be_misread(st->body)) {
+        return misread_name;
+    }
+    return can_convert() && ls_new_columns_have_literal(st, is_lost) ? lost_character : NULL;
+}
+
+struct copy {
+    struct ls_lexer query;
+    bool loses_character;
+};
+
+static bool is_copied_whole(void *ctx, const struct ls_frm_value *v)
+{
+    struct copy *c = ctx;
+
+    c->loses_character = !(v->collation == LS_COLLATION_BINARY && prints_as_hex()) &&
+                         !is_printable(NULL, v) &&
+                         ls_new_columns_may_copy(c->query, v->column.data, v->column.len);
+    return !c->loses_character;
+}
+
+static bool is_copied_misread(void *ctx, struct ls_piece name)
+{
+    const struct ls_lexer word = ls_lexer_begin(&(struct ls_sql_text){name.data, name.len, 0});
+
+    return word.size == name.len && ls_generated_is_misread(&word) &&
+           ls_new_columns_may_copy(((const struct copy *)ctx)->query, name.data, name.len);
+}
+
+const char *ls_generated_table_foresee_copy(struct ls_lexer query, const char *db,
+                                            const char *table)
+{
+    struct copy c = {.query = query};
+
+    if (!ls_server_quotes_names() && ls_frm_read_any_column(db, table, is_copied_misread, &c)) {
+        return misread_name;
+    }
+    if (can_convert()) {
+        (void)ls_frm_read_values(db, table, is_copied_whole, &c);
+    }
+    return c.loses_character ? lost_character : NULL;
 }

@@ -3,6 +3,7 @@
 #define LS_PROVIDER_MARIADB_SERVER_APPLIER_EDITED_EVENTS_H
 
 #include "certification/traits/traits.h"
+#include "plugin/sql/head.h"
 #include "wsrep/api/wsrep_api.h"
 #include "wsrep/base/hash.h"
 
@@ -45,6 +46,15 @@ void *ls_long_annotations_cut(wsrep_buf_t *events);
 /* Corrects the session in the event of a CREATE TABLE ... SELECT, in place, if the transaction has
  * one. Returns the client's error if appliers would still get another table, else NULL. */
 const char *ls_generated_table_correct(void *events, size_t size);
+
+/* The next two foresee that error for a CREATE TABLE ... SELECT that this thread's client has sent,
+ * because OR REPLACE drops the old table long before there is an event. They return it, or NULL. */
+
+/* Checks what the statement's text defines and names. */
+const char *ls_generated_table_foresee(const struct ls_statement *st);
+/* Checks what a query may copy from this table. The cursor is at or before that query. */
+const char *ls_generated_table_foresee_copy(struct ls_lexer query, const char *db,
+                                            const char *table);
 
 /* Checks the temporary model in the events of a CREATE TABLE ... LIKE. Returns the client's error
  * if appliers would get another table, else NULL. ls_rewrite_prelude() corrects its session. */

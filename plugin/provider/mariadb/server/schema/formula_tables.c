@@ -23,8 +23,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-constexpr size_t TEXT_SIZE = 512;
-
 uint32_t ls_formula_tables_settings(uint32_t traits)
 {
     return (traits & (LS_TRAIT_STORED_COLUMN | LS_TRAIT_VIRTUAL_INDEX)) != 0
@@ -97,6 +95,19 @@ static bool writes_replicated_rows(void)
            command != LS_COMMAND_MAINTAIN && command != LS_COMMAND_TRUNCATE;
 }
 
+void ls_formula_tables_word(const char *table, uint32_t read, char out[LS_FORMULA_TABLES_TEXT_SIZE])
+{
+    struct ls_edit advice = {};
+
+    ls_formula_settings_append_own(&advice, read, true);
+    snprintf(out, LS_FORMULA_TABLES_TEXT_SIZE,
+             "Refused, and no node has changed. A generated column of %s may depend on a setting "
+             "that differs from this node's option file, and other nodes could compute another "
+             "value. Repeat the statement after SET SESSION %s",
+             table, advice.text);
+    free(advice.text);
+}
+
 bool ls_formula_tables_refuse_lock(const void *handler, int type)
 {
     struct ls_piece name[2];
@@ -117,16 +128,9 @@ bool ls_formula_tables_refuse_lock(const void *handler, int type)
         }
         return false;
     }
-    struct ls_edit advice = {};
-    char text[TEXT_SIZE];
+    char text[LS_FORMULA_TABLES_TEXT_SIZE];
 
-    ls_formula_settings_append_own(&advice, read, true);
-    snprintf(text, sizeof(text),
-             "Refused, and no node has changed. A generated column of %s may depend on a setting "
-             "that differs from this node's option file, and other nodes could compute another "
-             "value. Repeat the statement after SET SESSION %s",
-             (const char *)name[1].data, advice.text);
-    free(advice.text);
+    ls_formula_tables_word(name[1].data, read, text);
     return ls_server_fail_statement(text);
 }
 

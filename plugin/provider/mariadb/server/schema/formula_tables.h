@@ -15,6 +15,12 @@ uint32_t ls_formula_tables_settings(uint32_t traits);
 
 /* This thread's session has opened the handler's table from its definition. */
 void ls_formula_tables_note_open(void *handler);
+constexpr size_t LS_FORMULA_TABLES_TEXT_SIZE = 512;
+
+/* Writes the client's error for a table that may read these settings, of which this thread's
+ * session has changed one. */
+void ls_formula_tables_word(const char *table, uint32_t read,
+                            char out[LS_FORMULA_TABLES_TEXT_SIZE]);
 /* The session takes or releases the table. Returns true, with the client's error set, if it must
  * not write it. type: as for external_lock(). */
 bool ls_formula_tables_refuse_lock(const void *handler, int type);

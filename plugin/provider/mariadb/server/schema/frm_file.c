@@ -144,15 +144,42 @@ bool ls_frm_read_columns(const char *path, char *const *names, size_t count,
     return ok;
 }
 
-bool ls_frm_read_values(const char *schema, const char *table, ls_frm_value_test *test)
+static char *load_named(const char *schema, const char *table, size_t *size)
 {
     char path[LS_FRM_PATH_SIZE];
+
+    return ls_frm_path(schema, table, path) ? load(path, size) : NULL;
+}
+
+bool ls_frm_read_values(const char *schema, const char *table, ls_frm_value_test *test, void *ctx)
+{
     size_t size = 0;
-    char *bytes = ls_frm_path(schema, table, path) ? load(path, &size) : NULL;
-    const bool ok = bytes != NULL && ls_frm_all_values(bytes, size, test);
+    char *bytes = load_named(schema, table, &size);
+    const bool ok = bytes != NULL && ls_frm_all_values(bytes, size, test, ctx);
 
     free(bytes);
     return ok;
+}
+
+bool ls_frm_read_any_column(const char *schema, const char *table, ls_frm_name_test *test,
+                            void *ctx)
+{
+    size_t size = 0;
+    char *bytes = load_named(schema, table, &size);
+    const bool holds = bytes != NULL && ls_frm_any_column(bytes, size, test, ctx);
+
+    free(bytes);
+    return holds;
+}
+
+char *ls_frm_read_view_query(const char *schema, const char *view)
+{
+    size_t size = 0;
+    char *bytes = load_named(schema, view, &size);
+    char *query = bytes != NULL ? ls_frm_view_query(bytes, size) : NULL;
+
+    free(bytes);
+    return query;
 }
 
 bool ls_frm_has_file(const char *schema, const char *table, const char *extension)

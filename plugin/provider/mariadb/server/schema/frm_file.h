@@ -37,7 +37,12 @@ bool ls_frm_read_link(const char *path, char *const *names, size_t count, struct
 bool ls_frm_read_columns(const char *path, char *const *names, size_t count,
                          struct ls_index_part *out);
 /* Calls ls_frm_all_values() on the table's file. */
-bool ls_frm_read_values(const char *schema, const char *table, ls_frm_value_test *test);
+bool ls_frm_read_values(const char *schema, const char *table, ls_frm_value_test *test, void *ctx);
+/* Calls ls_frm_any_column() on the table's file. */
+bool ls_frm_read_any_column(const char *schema, const char *table, ls_frm_name_test *test,
+                            void *ctx);
+/* Calls ls_frm_view_query() on the view's file. */
+char *ls_frm_read_view_query(const char *schema, const char *view);
 
 /* Whether the table or view has a file with this extension, such as "TRG" for its triggers. */
 bool ls_frm_has_file(const char *schema, const char *table, const char *extension);
