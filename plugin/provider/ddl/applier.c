@@ -3,7 +3,6 @@
 #include "plugin/provider/ddl/applier.h"
 
 #include "plugin/provider/ddl/build/guard.h"
-#include "plugin/provider/ddl/ignored_errors.h"
 #include "plugin/provider/ddl/mark.h"
 #include "plugin/provider/ddl/report.h"
 #include "plugin/provider/ddl/session_settings.h"
@@ -14,16 +13,47 @@
 #include "plugin/provider/mariadb/hooks/exempt.h"
 #include "plugin/provider/mariadb/server/abi/server.h"
 #include "plugin/provider/mariadb/server/applier/apply_failure.h"
+#include "plugin/provider/mariadb/server/session/session.h"
 #include "plugin/provider/mariadb/server/sql/guard_plugin.h"
+#include "plugin/provider/mariadb/server/sql/local_sql.h"
 #include "plugin/provider/node/fatal.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/sql/statement.h"
-
-#include "plugin/provider/mariadb/server/session/session.h"
 #include "wsrep/base/logger.h"
 
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
+
+/* ---- errors that wsrep_ignore_apply_errors would hide ---- */
+
+/* Shows an applier without patches the errors of DDL that wsrep_ignore_apply_errors would hide.
+ * Otherwise it would stay Synced without the statement. Reads and sets the variable by SQL, which
+ * needs no patch. */
+
+#define MASK "@@GLOBAL.wsrep_ignore_apply_errors"
+
+static void read_bit(void *is_set, const struct ls_own_row *row)
+{
+    *(bool *)is_set = row->values[0] != NULL && strcmp(row->values[0], "4") == 0;
+}
+
+/* Takes the bit for all DDL out of that variable. Returns whether it has done so. */
+static bool reveal_errors(void)
+{
+    bool is_set = false;
+
+    return ls_local_sql_ask("SELECT " MASK " & 4", LS_PATIENT, read_bit, &is_set) == 0 && is_set &&
+           ls_local_sql_ask("SET " MASK " = " MASK " & 3", LS_PATIENT, NULL, NULL) == 0;
+}
+
+/* Puts it back, before the statement's seqno passes. After a failure the node only ignores less. */
+static void hide_errors(void)
+{
+    (void)ls_local_sql_ask("SET " MASK " = " MASK " | 4", LS_PATIENT, NULL, NULL);
+}
+
+/* ---- the statement ---- */
 
 static struct ls_ddl_turn turn_of(struct ls_provider *p, const struct ls_ddl_run *r)
 {
@@ -216,7 +246,7 @@ void ls_remote_toi_begin(struct ls_provider *p, struct ls_remote_toi *t)
     ls_ddl_run_begin(p, &t->run);
     ls_remote_toi_enter(t);
     if (t->watch.connection == NULL && !t->skipped && ls_server_has_tables()) {
-        t->reveals = ls_ignored_errors_reveal();
+        t->reveals = reveal_errors();
         t->run.foreseen_error = ls_ddl_foresee_missing_table(p, &t->run);
     }
 }
@@ -259,7 +289,7 @@ void ls_remote_toi_end(struct ls_provider *p, struct ls_remote_toi *t, bool vote
         .error = watched != 0 ? watched : t->passed_error, .passed = voted, .unsure = t->skipped};
 
     if (t->reveals) {
-        ls_ignored_errors_restore();
+        hide_errors();
     }
     /* The audit interface reports also an error that the server hides. */
     const bool had_no_error = ls_guard_plugin_is_running() && ls_apply_failure_error(0) == NULL;

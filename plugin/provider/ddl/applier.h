@@ -5,7 +5,6 @@
 #include "plugin/provider/ddl/driver.h"
 #include "plugin/provider/ddl/failure.h"
 #include "plugin/provider/mariadb/server/applier/apply_failure.h"
-
 #include "wsrep/api/wsrep_api.h"
 #include "wsrep/writeset/writeset.h"
 
@@ -18,7 +17,7 @@ struct ls_remote_toi {
     bool builds;           /* it is skipped, and *data has the statement for build/builder.h */
     bool finishes;         /* it is executed, and a builder may have its table */
     bool again;            /* the recovery source may have executed it before */
-    bool reveals;          /* ls_ignored_errors_reveal() has changed the variable */
+    bool reveals;          /* it has changed wsrep_ignore_apply_errors */
     unsigned passed_error; /* the one that the server has passed on; 0: none, or unknown */
     struct ls_error_watch watch;
 };

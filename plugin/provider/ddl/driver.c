@@ -9,10 +9,9 @@
 #include "plugin/provider/ddl/failure.h"
 #include "plugin/provider/ddl/mark.h"
 #include "plugin/provider/ddl/report.h"
-#include "plugin/provider/ddl/rules/atomic.h"
 #include "plugin/provider/ddl/rules/error_classes.h"
-#include "plugin/provider/ddl/rules/upkeep.h"
 #include "plugin/provider/ddl/sorted.h"
+#include "plugin/provider/mariadb/formats/rewrite.h"
 #include "plugin/provider/mariadb/formats/summary.h"
 #include "plugin/provider/mariadb/server/abi/server.h"
 #include "plugin/provider/mariadb/server/applier/apply_failure.h"
@@ -24,10 +23,12 @@
 #include "plugin/provider/node/replica.h"
 #include "plugin/provider/transparent/event_statements.h"
 #include "plugin/records/barrier.h"
+#include "plugin/records/note.h"
 #include "plugin/server/constants.h"
 #include "plugin/sql/command.h"
+#include "plugin/sql/search.h"
 #include "plugin/sql/statement.h"
-
+#include "wsrep/api/wsrep_api.h"
 #include "wsrep/base/logger.h"
 #include "wsrep/os/clock.h"
 
@@ -36,6 +37,62 @@
 #include <string.h>
 
 #define LOOK_US 20000
+
+/* Work on partitions or a tablespace can stop halfway, and a sequence keeps what was drawn. */
+static bool is_rolled_back_whole(const char *text, size_t len)
+{
+    const struct ls_statement st = ls_statement_of(text, len);
+    const struct ls_logged_sql sql = {text, len, ""};
+
+    if (st.or_replace || st.temporary || ls_statement_names_sequence(text, len)) {
+        return false;
+    }
+    if (st.target == LS_ON_TABLE && st.verb == LS_VERB_ALTER) {
+        return !ls_words_has(&sql, "PARTITION") && !ls_words_has(&sql, "TABLESPACE");
+    }
+    return st.target == LS_ON_INDEX ||
+           (st.target == LS_ON_TABLE && st.verb == LS_VERB_CREATE && !ls_words_has(&sql, "SELECT"));
+}
+
+/* Whether the statement changes either a definition file or nothing. Only such a one may be
+ * executed again after a failure; see rule 26 (votes on errors). */
+static bool is_atomic(wsrep_buf_t events)
+{
+    return ls_summary_is(events.ptr, events.len, is_rolled_back_whole) &&
+           !ls_rewrite_has_prelude(events.ptr, events.len);
+}
+
+static bool flushes_no_privileges(const char *text, size_t len)
+{
+    return ls_statement_of(text, len).verb == LS_VERB_FLUSH &&
+           !ls_words_has(&(struct ls_logged_sql){text, len, ""}, "PRIVILEGES");
+}
+
+struct names {
+    size_t logs, others;
+};
+
+/* A rotation keeps the log table's name at the start of its copies' names. */
+static void count_name(void *ctx, const char *schema, const char *table)
+{
+    struct names *n = ctx;
+    const bool is_log =
+        strcmp(schema, "mysql") == 0 && (strncmp(table, "slow_log", strlen("slow_log")) == 0 ||
+                                         strncmp(table, "general_log", strlen("general_log")) == 0);
+
+    n->logs += is_log;
+    n->others += !is_log;
+}
+
+/* Whether it is a FLUSH that loads no privileges, or DDL on the server's log tables alone. These
+ * change no replicated data, so their failure needs no vote; see rule 33 (outcomes of DDL). */
+static bool is_upkeep(wsrep_buf_t events, wsrep_buf_t note)
+{
+    struct names n = {};
+
+    return ls_summary_is(events.ptr, events.len, flushes_no_privileges) ||
+           (ls_note_each(note.ptr, note.len, count_name, &n) && n.logs > 0 && n.others == 0);
+}
 
 void ls_ddl_connect(struct ls_provider *p)
 {
@@ -313,7 +370,7 @@ void ls_ddl_run_prepare(struct ls_provider *p, struct ls_ddl_run *r, bool compar
     bool may_be_idle = !ls_server_has_binlog();
     bool barrier = ls_summary_is(r->events.ptr, r->events.len, is_barrier);
 
-    r->is_atomic = ls_ddl_is_atomic(r->events);
+    r->is_atomic = is_atomic(r->events);
     r->gtids = ls_gtid_counter_read();
     if (compares || (creates && may_be_idle) || switches || barrier || r->is_atomic ||
         ls_note_repeat(r->note.ptr, r->note.len) == LS_REPEAT_IF_UNCHANGED) {
@@ -321,7 +378,7 @@ void ls_ddl_run_prepare(struct ls_provider *p, struct ls_ddl_run *r, bool compar
     }
     r->drops = ls_summary_is(r->events.ptr, r->events.len, is_drop);
     r->drops_database = ls_summary_is(r->events.ptr, r->events.len, is_drop_of_database);
-    r->is_upkeep = ls_ddl_is_upkeep(r->events, r->note);
+    r->is_upkeep = is_upkeep(r->events, r->note);
     r->keeps_content = ls_summary_is(r->events.ptr, r->events.len, keeps_content);
     r->alters = ls_summary_is(r->events.ptr, r->events.len, alters);
     r->uses_table = !ls_summary_is(r->events.ptr, r->events.len, ls_statement_drops_tables);

@@ -3,7 +3,6 @@
 #define LS_PROVIDER_DDL_REPORT_H
 
 #include "plugin/provider/ddl/rules/outcomes.h"
-
 #include "wsrep/base/error.h"
 
 struct ls_entry;

@@ -17,11 +17,11 @@ struct ls_ddl_run {
     enum ls_ddl_report report; /* of its error, once it has ended */
     bool keeps_content;        /* it changes no definition and no row, such as ANALYZE TABLE */
     bool is_ignored;           /* DISABLE KEYS or ENABLE KEYS, on a table of InnoDB */
-    bool is_atomic;            /* ls_ddl_is_atomic() */
+    bool is_atomic;            /* it changes either a definition file or nothing */
     bool is_blind;           /* the server may have hidden an error that this applier cannot see */
     unsigned foreseen_error; /* of such an applier: ls_ddl_foresee_missing_table() */
     struct ls_gtid_counter gtids; /* before it */
-    bool is_upkeep;               /* ls_ddl_is_upkeep() */
+    bool is_upkeep;               /* it only flushes, or changes the server's log tables */
     bool drops_database;
     bool drops;      /* its verb is DROP */
     bool alters;     /* it is ALTER, or on an index. The origin's events are freed before its end */
