@@ -7,6 +7,7 @@
 #include "plugin/provider/node/node.h"
 
 #include "wsrep/base/alloc.h"
+#include "wsrep/base/assert.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -88,6 +89,7 @@ static void remove_from_list(struct ls_provider *p, const struct ls_replacement 
     struct ls_replacement **at = &p->data.replacements;
 
     while (*at != r) {
+        LS_ASSERT(*at != NULL); /* ls_replacements_open() has added it, and it is closed once */
         at = &(*at)->next;
     }
     *at = r->next;
@@ -151,6 +153,7 @@ void ls_replacements_close_applied(struct ls_provider *p)
 void ls_replacements_close_at(struct ls_provider *p, struct ls_replacement *r, int64_t seqno)
 {
     ls_mutex_lock(&p->lock);
+    LS_ASSERT(r->drop_seqno == 0 && !r->abandoned);
     r->drop_seqno = seqno;
     ls_mutex_unlock(&p->lock);
     ls_replacements_close_applied(p); /* the applier may have been faster */
@@ -159,6 +162,7 @@ void ls_replacements_close_at(struct ls_provider *p, struct ls_replacement *r, i
 void ls_replacements_abandon(struct ls_provider *p, struct ls_replacement *r)
 {
     ls_mutex_lock(&p->lock);
+    LS_ASSERT(r->drop_seqno == 0); /* or an applier would free it */
     bool abandoned = r->abandoned = atomic_load(&p->state.phase) < LS_PHASE_PRIMARY;
     ls_mutex_unlock(&p->lock);
     if (!abandoned) {

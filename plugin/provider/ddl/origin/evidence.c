@@ -15,6 +15,7 @@
 #include "plugin/sql/engines.h"
 
 #include "wsrep/base/alloc.h"
+#include "wsrep/base/assert.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -86,6 +87,9 @@ void ls_evidence_before(struct ls_provider *p, struct ls_ddl_request *r)
                        r->passwords.found.secrecy != LS_SECRECY_NONE
                    ? LS_DDL_FLAGS_HELD
                    : LS_WS_PROMPT;
+    /* Its turn may refuse it for these, and the other nodes skip only a held statement. */
+    LS_ASSERT((t->flags & LS_WS_HELD) != 0 ||
+              (!f->may_become_unsafe && r->passwords.found.count == 0));
     t->run.note = (wsrep_buf_t){t->note, t->note_size};
     t->run.events = r->events;
 }

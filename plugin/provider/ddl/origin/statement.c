@@ -104,6 +104,9 @@ static enum ls_rc build(struct ls_provider *p, const struct ls_ddl_request *r, s
     if (r->toi.note != NULL) {
         LS_TRY(ls_ws_add_data(toi->builder, r->toi.note, r->toi.note_size, false));
     }
+    /* A premise borrows the query of a survey that still holds the writers of its table. */
+    LS_ASSERT(r->safety.premise == NULL ||
+              r->safety.premise->query == r->outer.survey.question.query);
     return r->safety.premise != NULL ? add_premise(toi, r->safety.premise) : LS_OK;
 }
 
