@@ -30,7 +30,7 @@ static bool may_stay(struct ls_lexer name, const struct ls_sql_rewrite_session *
 {
     name = ls_lexer_bare(&name);
     if (ls_lexer_is(&name, "rand_seed1|rand_seed2")) {
-        return true; /* a replica adopts the seeds all the same (complete_alter.h) */
+        return true; /* a replica adopts the seeds all the same (origin/prepare.c) */
     }
     if (session->ignores_settings || session->sends_settings) {
         return !session->ignores_settings &&
