@@ -4,6 +4,7 @@
 #define LS_CTL_CLUSTER_CLIENTS_H
 
 #include "plugin/ctl/cli/command.h"
+#include "plugin/ctl/cli/text.h"
 #include "plugin/ctl/cluster/node.h"
 
 struct ls_clients_wait {
@@ -34,5 +35,8 @@ enum ls_ctl_exit ls_clients_await(struct ls_ctl_node *n, const struct ls_clients
  * each between two of its transactions, before the proxy cuts them. Adds their number to *closed,
  * and sets *busy to the number of those that were never idle. False: see n->error. */
 bool ls_clients_hand_over(struct ls_ctl_node *n, int64_t *closed, int64_t *busy);
+
+/* Returns "user@host" of a row of SHOW PROCESSLIST, without the client's port, for free(). */
+char *ls_ctl_session_account(const json_t *session);
 
 #endif

@@ -4,6 +4,8 @@
 #define LS_CTL_CLUSTER_JOBS_H
 
 #include "plugin/ctl/cluster/cluster.h"
+#include "plugin/ctl/cluster/node.h"
+#include "plugin/problems/trials.h"
 
 /* The node's provider keeps the status of jobs. */
 bool ls_ctl_has_jobs(const struct ls_ctl_node *n);
@@ -34,5 +36,33 @@ json_t *ls_ctl_jobs(const struct ls_ctl_cluster *c, const struct ls_ctl_node *wi
  * their login. */
 #define LS_CTL_JOB_MARK "lockstep-job-"
 bool ls_ctl_job_mark(struct ls_ctl_node *n);
+
+/* ---- the job "restore" ---- */
+
+/* The job "restore": the highest seqno that the newest backup may not be restored beyond, and why.
+ * It exists only while there is one. `status` warns of it, and it makes a backup due. */
+
+struct ls_ctl_obstacle {
+    int64_t seqno;     /* 0: there is none */
+    const char *cause; /* a clause; it names no data, because every account can read it */
+};
+
+/* These two go by the last refresh of n. False: see n->error. */
+
+/* Does nothing without a backup from before that seqno, or if a later obstacle is posted. */
+bool ls_ctl_obstacle_post(struct ls_ctl_node *n, struct ls_ctl_obstacle obstacle);
+/* Removes the obstacle unless it is above `after` and at most `upto`. */
+bool ls_ctl_obstacle_keep(struct ls_ctl_node *n, int64_t after, int64_t upto);
+
+/* ---- the job "trials" ---- */
+
+/* Posts what a service has found by trying (plugin/problems/trials.h). */
+
+/* Makes the local node's entries as in `texts`, which maps a kind to its text, or to null for no
+ * entry. n must have a current status, and needs no connection. Nothing is sent while the entries
+ * are right and recent. All nodes write the same job, so a service keeps calling this. */
+void ls_ctl_trials_post(struct ls_ctl_node *n, const json_t *texts);
+/* The cause of a failed login without the advice, for free(). */
+char *ls_ctl_trial_cause(const struct ls_ctl_node *n);
 
 #endif

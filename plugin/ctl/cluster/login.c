@@ -4,16 +4,17 @@
 #include "plugin/ctl/cli/interrupt.h"
 #include "plugin/ctl/cli/option_file.h"
 #include "plugin/ctl/cli/output.h"
-#include "plugin/ctl/cli/server_paths.h"
+#include "plugin/ctl/cli/server_facts.h"
+#include "plugin/ctl/cli/text.h"
 #include "plugin/ctl/cluster/admin_login.h"
-#include "plugin/ctl/cluster/login_memory.h"
-#include "plugin/ctl/cluster/login_tls.h"
+#include "plugin/ctl/cluster/tls_places.h"
 #include "plugin/ctl/os/cluster_login.h"
 #include "plugin/ctl/os/terminal.h"
 #include "wsrep/base/alloc.h"
 #include "wsrep/base/text.h"
 #include "wsrep/os/address.h"
 #include "wsrep/os/clock.h"
+#include "wsrep/os/file.h"
 #include "wsrep/os/listen.h"
 #include "wsrep/os/machine.h"
 #include "wsrep/os/thread.h"
@@ -26,12 +27,216 @@
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
+#include <sys/param.h>
 
 #define INTERRUPT_CHECK_US 100000
 #define MAX_ACCOUNTS 3
 #define NOT_OF_CLUSTER CR_AUTH_PLUGIN_ERR /* the server lacks a certificate of this cluster */
 
 #define L ls_ctl_login
+
+/* ---- how a login is protected ---- */
+
+/* Decides how a login is protected: its TLS, and the authentication plugins that it may use.
+ * Applies the --ssl options to a connection. Members announce the addresses that we log in at, so
+ * the password itself goes only to a server that a CA or a fingerprint has identified. */
+
+struct login_account {
+    const char *user, *password;      /* NULL: the login name; no password */
+    const struct ls_ctl_admin *admin; /* NULL unless this is the admin login */
+    bool by_cluster_ca;               /* the cluster's servers have their nodes' certificates */
+};
+
+/* From this version on, Connector/C verifies a self-signed certificate with the password. */
+#define LIBRARY_WITH_PROOF 30400
+
+static bool has_text(const char *text)
+{
+    return text != NULL && text[0] != '\0';
+}
+
+static void set_text(MYSQL *mysql, enum mysql_option option, const char *value)
+{
+    if (has_text(value)) {
+        mysql_options(mysql, option, value);
+    }
+}
+
+/* Before any login. */
+static void login_tls_prepare(void)
+{
+    static const char override[] = "MARIADB_TLS_DISABLE_PEER_VERIFICATION";
+
+    /* The library lets this variable override even a request to verify. */
+    if (getenv(override) != NULL) {
+        L.verify_given = true;
+        unsetenv(override);
+    }
+}
+
+/* The options are silent about verification, and the client library's default is to verify. */
+static bool login_verifies_by_default(void)
+{
+    return !L.verify_given && (L.ssl || !L.ssl_given) &&
+           mysql_get_client_version() >= LIBRARY_WITH_PROOF;
+}
+
+/* Without a CA, the password is the only proof. The admin login records whether its servers give
+ * it, so that it keeps working during an upgrade from MariaDB 10.11. */
+static bool must_verify(const char *host, const struct login_account *account, bool has_ca)
+{
+    bool provable = account->admin != NULL ? account->admin->verify : has_text(account->password);
+
+    return L.verify ||
+           (login_verifies_by_default() && (has_ca || (provable && !ls_address_is_loopback(host))));
+}
+
+/* The name under which the client library is to connect to host. Without a CA, newer libraries
+ * accept any certificate at these names, even on a request to verify. They verify the same address
+ * in another spelling. */
+static const char *login_host_name(const char *host)
+{
+    if (!L.verify || has_text(L.ssl_ca) || has_text(L.ssl_capath) ||
+        mysql_get_client_version() < LIBRARY_WITH_PROOF) {
+        return host;
+    }
+    return strcmp(host, "127.0.0.1") == 0 || strcmp(host, "localhost") == 0 ? "127.1"
+           : strcmp(host, "::1") == 0                                       ? "0::1"
+                                                                            : host;
+}
+
+/* Returns the cluster's CA file if that verifies a server on another machine, or NULL. Options that
+ * verify in another way count first, and so do those that forbid it. */
+static const char *login_cluster_ca(const struct login_account *account)
+{
+    static const char node[] = LS_SETUP_NODE_TLS_DIR "/ca.pem",
+                      arbitrator[] = LS_SETUP_GARB_TLS_DIR "/ca.pem";
+    const bool has_own_way = (L.verify && (has_text(L.ssl_ca) || has_text(L.ssl_capath))) ||
+                             has_text(L.ssl_fp) || has_text(L.ssl_fplist);
+    const bool is_forbidden = !L.verify && (L.verify_given || (L.ssl_given && !L.ssl));
+
+    if (!account->by_cluster_ca || has_own_way || is_forbidden) {
+        return NULL;
+    }
+    return ls_file_exists(node) ? node : ls_file_exists(arbitrator) ? arbitrator : NULL;
+}
+
+/* Sets the options of a connection to host, which is NULL for a socket. Call ls_cluster_login_end()
+ * after the attempt. A socket needs no verification. It gets TLS all the same, for an account with
+ * REQUIRE SSL. */
+static void login_secure(MYSQL *mysql, const char *host, const struct login_account *account,
+                         bool may_use_tls)
+{
+    bool has_ca = has_text(L.ssl_ca) || has_text(L.ssl_capath);
+    bool pinned = host != NULL && (has_text(L.ssl_fp) || has_text(L.ssl_fplist));
+    my_bool verify = host != NULL && must_verify(host, account, has_ca);
+    my_bool use = verify || pinned || (may_use_tls && (L.ssl || !L.ssl_given));
+
+    if (use) {
+        set_text(mysql, MYSQL_OPT_SSL_CERT, L.ssl_cert);
+        set_text(mysql, MYSQL_OPT_SSL_KEY, L.ssl_key);
+        set_text(mysql, MYSQL_OPT_SSL_CIPHER, L.ssl_cipher);
+        set_text(mysql, MARIADB_OPT_TLS_VERSION, L.tls_version);
+    }
+    if (use && host != NULL) {
+        set_text(mysql, MYSQL_OPT_SSL_CA, L.ssl_ca);
+        set_text(mysql, MYSQL_OPT_SSL_CAPATH, L.ssl_capath);
+        set_text(mysql, MYSQL_OPT_SSL_CRL, L.ssl_crl);
+        set_text(mysql, MYSQL_OPT_SSL_CRLPATH, L.ssl_crlpath);
+        set_text(mysql, MARIADB_OPT_TLS_PEER_FP, L.ssl_fp);
+        set_text(mysql, MARIADB_OPT_TLS_PEER_FP_LIST, L.ssl_fplist);
+    }
+    mysql_options(mysql, MYSQL_OPT_SSL_ENFORCE, &use);
+    mysql_options(mysql, MYSQL_OPT_SSL_VERIFY_SERVER_CERT, &verify);
+    set_text(mysql, MYSQL_PLUGIN_DIR, L.plugin_dir);
+    if (host != NULL && login_cluster_ca(account) != NULL) {
+        ls_cluster_login_begin(mysql, login_cluster_ca(account),
+                               account->admin != NULL ? LS_SQL_SAFE_PLUGINS : NULL);
+        return;
+    }
+    if (account->admin != NULL) {
+        mysql_options(mysql, MARIADB_OPT_RESTRICTED_AUTH, LS_SQL_SAFE_PLUGINS);
+        return;
+    }
+    set_text(mysql, MYSQL_DEFAULT_AUTH, L.default_auth);
+    if (host != NULL && !L.cleartext && !pinned && !(verify && (has_ca || L.verify))) {
+        mysql_options(mysql, MARIADB_OPT_RESTRICTED_AUTH, LS_SQL_SAFE_PLUGINS);
+    }
+}
+
+/* ---- what earlier logins have shown ---- */
+
+#define FIRST_PAUSE_US INT64_C(4000000)
+#define LONGEST_PAUSE_US INT64_C(300000000)
+
+static ls_mutex lock = LS_MUTEX_STATIC; /* guards the rest */
+static json_t *accepted, *refusals;     /* by address; refusals is NULL without the back-off */
+
+/* Notes a success with the account that has this key. */
+static void login_memory_accepted(const char *address, const char *account)
+{
+    ls_mutex_lock(&lock);
+    accepted = accepted != NULL ? accepted : json_object();
+    json_object_set_new_nocheck(accepted, address, json_string_nocheck(account));
+    json_object_del(refusals, address);
+    ls_mutex_unlock(&lock);
+}
+
+/* Whether that was the last account that the server accepted. */
+static bool login_memory_prefers(const char *address, const char *account)
+{
+    ls_mutex_lock(&lock);
+    const bool prefers = ls_ctl_json_is(accepted, address, account);
+    ls_mutex_unlock(&lock);
+    return prefers;
+}
+
+void ls_login_memory_back_off(void)
+{
+    ls_mutex_lock(&lock);
+    refusals = refusals != NULL ? refusals : json_object();
+    ls_mutex_unlock(&lock);
+}
+
+static void login_memory_refused(const char *address, unsigned number, const char *error)
+{
+    ls_mutex_lock(&lock);
+    const int64_t last_us = ls_ctl_json_number(json_object_get(refusals, address), "pause", 0);
+    const int64_t pause_us = MIN(MAX(2 * last_us, FIRST_PAUSE_US), LONGEST_PAUSE_US);
+
+    if (refusals != NULL) {
+        json_object_set_new_nocheck(refusals, address,
+                                    json_pack("{s:I, s:I, s:I, s:o}", "pause", (json_int_t)pause_us,
+                                              "until", (json_int_t)(ls_clock_us() + pause_us),
+                                              "number", (json_int_t)number, "error",
+                                              ls_ctl_json_text(error)));
+    }
+    ls_mutex_unlock(&lock);
+}
+
+/* During that time: the number of the last refusal, and its text. Otherwise 0. */
+static unsigned login_memory_refusal(const char *address, char *error, size_t size)
+{
+    unsigned number = 0;
+
+    ls_mutex_lock(&lock);
+    const json_t *last = json_object_get(refusals, address);
+    if (ls_clock_us() < ls_ctl_json_number(last, "until", 0)) {
+        number = (unsigned)ls_ctl_json_number(last, "number", 0);
+        ls_text_copy(error, size, ls_ctl_json_get(last, "error"));
+    }
+    ls_mutex_unlock(&lock);
+    return number;
+}
+
+void ls_login_memory_retry(void)
+{
+    ls_mutex_lock(&lock);
+    json_object_clear(refusals);
+    ls_mutex_unlock(&lock);
+}
+
+/* ---- the login ---- */
 
 static const char session[] =
     "SET SESSION sql_mode = 'STRICT_ALL_TABLES,NO_ENGINE_SUBSTITUTION', "
@@ -105,7 +310,7 @@ enum ls_ctl_exit ls_ctl_login_prepare(void)
 
         ls_ctl_admin_set_datadir(datadir);
     }
-    ls_ctl_login_tls_prepare();
+    login_tls_prepare();
     if (mysql_library_init(0, NULL, NULL) != 0) {
         return ls_ctl_fail(LS_CTL_FAILED, "Cannot initialize the MariaDB client library");
     }
@@ -124,11 +329,6 @@ struct attempt {
 };
 
 static ls_mutex attempts_lock = LS_MUTEX_STATIC;
-
-static bool has_text(const char *text)
-{
-    return text != NULL && text[0] != '\0';
-}
 
 static bool is_refusal_of_account(unsigned number)
 {
@@ -150,10 +350,10 @@ static bool starts_over_tcp(void)
 /* Lists the accounts to try, the likeliest first: the server logs each one that it refuses. An
  * account for other programs may lack privileges, so the admin login goes before it. */
 static size_t list_accounts(bool by_socket, struct ls_ctl_admin *admin,
-                            struct ls_ctl_account out[MAX_ACCOUNTS])
+                            struct login_account out[MAX_ACCOUNTS])
 {
     const char *password = L.password != NULL ? L.password : getenv("MYSQL_PWD");
-    struct ls_ctl_account own = {.user = L.user, .password = password};
+    struct login_account own = {.user = L.user, .password = password};
     bool has_admin = L.accounts != LS_CTL_OWN_ONLY && ls_ctl_admin_find(admin);
     bool configured = has_text(L.user) || has_text(password);
     bool admin_only = has_admin && !by_socket && L.accounts == LS_CTL_ADMIN_OVER_TCP;
@@ -166,7 +366,7 @@ static size_t list_accounts(bool by_socket, struct ls_ctl_admin *admin,
     /* In our image root has a password, and mysql has only the privileges for an SST. */
     if (has_admin && by_socket && !configured && ls_machine_is_container()) {
         out[count++] =
-            (struct ls_ctl_account){LS_CTL_ADMIN_USER, admin->password, admin, admin->verify_by_ca};
+            (struct login_account){LS_CTL_ADMIN_USER, admin->password, admin, admin->verify_by_ca};
         out[count++] = own;
         return count;
     }
@@ -174,11 +374,11 @@ static size_t list_accounts(bool by_socket, struct ls_ctl_admin *admin,
         out[count++] = own;
     }
     if (by_socket && configured && L.accounts != LS_CTL_OWN_ONLY) {
-        out[count++] = (struct ls_ctl_account){.password = ""}; /* the login name, by unix_socket */
+        out[count++] = (struct login_account){.password = ""}; /* the login name, by unix_socket */
     }
     if (has_admin) {
         out[count++] =
-            (struct ls_ctl_account){LS_CTL_ADMIN_USER, admin->password, admin, admin->verify_by_ca};
+            (struct login_account){LS_CTL_ADMIN_USER, admin->password, admin, admin->verify_by_ca};
     }
     if (!own_first && !admin_only && configured) {
         out[count++] = own;
@@ -189,7 +389,7 @@ static size_t list_accounts(bool by_socket, struct ls_ctl_admin *admin,
 /* Sets a->mysql and returns 0, or returns the error's number and text. `to` is NULL for a socket.
  */
 static unsigned connect_as(struct attempt *a, const struct ls_address *to,
-                           const struct ls_ctl_account *account, bool may_use_tls,
+                           const struct login_account *account, bool may_use_tls,
                            char error[MYSQL_ERRMSG_SIZE])
 {
     unsigned protocol = to == NULL ? MYSQL_PROTOCOL_SOCKET : MYSQL_PROTOCOL_TCP, off = 0;
@@ -206,9 +406,9 @@ static unsigned connect_as(struct attempt *a, const struct ls_address *to,
     mysql_options(mysql, MYSQL_SET_CHARSET_NAME, "utf8mb4");
     mysql_options(mysql, MYSQL_INIT_COMMAND, session);
     mysql_optionsv(mysql, MYSQL_OPT_CONNECT_ATTR_ADD, "program_name", "lockstepctl");
-    ls_ctl_login_secure(mysql, to != NULL ? to->host : NULL, account, may_use_tls);
+    login_secure(mysql, to != NULL ? to->host : NULL, account, may_use_tls);
     const bool is_connected =
-        mysql_real_connect(mysql, to != NULL ? ls_ctl_login_host_name(to->host) : "localhost",
+        mysql_real_connect(mysql, to != NULL ? login_host_name(to->host) : "localhost",
                            account->user, account->password, NULL, to != NULL ? to->port : 0,
                            to == NULL ? a->address : NULL, 0) != NULL;
     struct ls_error refusal;
@@ -232,20 +432,20 @@ static unsigned connect_as(struct attempt *a, const struct ls_address *to,
 }
 
 /* Tells the accounts of one list apart. For free(). */
-static char *key_of(const struct ls_ctl_account *account)
+static char *key_of(const struct login_account *account)
 {
     return ls_ctl_format("%d%d%s", account->admin != NULL, has_text(account->password),
                          account->user != NULL ? account->user : "");
 }
 
-static void put_last_accepted_first(const char *address, struct ls_ctl_account *accounts,
+static void put_last_accepted_first(const char *address, struct login_account *accounts,
                                     size_t count)
 {
     for (size_t i = 1; i < count; i++) {
-        const struct ls_ctl_account account = accounts[i];
+        const struct login_account account = accounts[i];
         LS_AUTO char *key = key_of(&account);
 
-        if (ls_login_memory_prefers(address, key)) {
+        if (login_memory_prefers(address, key)) {
             memmove(accounts + 1, accounts, i * sizeof(*accounts));
             accounts[0] = account;
         }
@@ -256,7 +456,7 @@ static void put_last_accepted_first(const char *address, struct ls_ctl_account *
 static void try_login(struct attempt *a)
 {
     bool by_socket = strchr(a->address, '/') != NULL;
-    struct ls_ctl_account accounts[MAX_ACCOUNTS];
+    struct login_account accounts[MAX_ACCOUNTS];
     char error[MYSQL_ERRMSG_SIZE] = "";
     struct ls_ctl_admin admin;
     struct ls_address to;
@@ -267,12 +467,12 @@ static void try_login(struct attempt *a)
         ls_text_copy(a->error, sizeof(a->error), err.text);
         return;
     }
-    a->error_number = ls_login_memory_refusal(a->address, a->error, sizeof(a->error));
+    a->error_number = login_memory_refusal(a->address, a->error, sizeof(a->error));
     if (a->error_number != 0) {
         return;
     }
     bool scratch = ls_ctl_login_is_scratch(a->address);
-    accounts[0] = (struct ls_ctl_account){.user = L.scratch_user, .password = L.scratch_password};
+    accounts[0] = (struct login_account){.user = L.scratch_user, .password = L.scratch_password};
     size_t count = scratch ? 1 : list_accounts(by_socket, &admin, accounts);
     put_last_accepted_first(a->address, accounts, count);
     for (size_t i = 0; i < count; i++) {
@@ -288,9 +488,9 @@ static void try_login(struct attempt *a)
         if (number == 0) {
             LS_AUTO char *key = key_of(&accounts[i]);
 
-            ls_login_memory_accepted(a->address, key);
+            login_memory_accepted(a->address, key);
         } else if (i + 1 == count && is_refusal_of_account(number)) {
-            ls_login_memory_refused(a->address, a->error_number, a->error);
+            login_memory_refused(a->address, a->error_number, a->error);
         }
         /* A server that proves its certificate with the password fails so for a wrong one. */
         if (!is_refusal_of_account(number) && number != CR_SSL_CONNECTION_ERROR) {
@@ -359,7 +559,7 @@ static const char *advise(const struct ls_ctl_node *n)
                "TLS settings now, run 'lockstepctl admin-login' there";
     }
     if (n->error_number == CR_SSL_CONNECTION_ERROR) {
-        return ls_ctl_login_verifies_by_default()
+        return login_verifies_by_default()
                    ? ". Check the --ssl options, or give --skip-ssl-verify-server-cert"
                    : ". Check the --ssl options";
     }

@@ -5,6 +5,8 @@
 #include "plugin/ctl/cli/login_options.h"
 #include "plugin/ctl/cluster/node.h"
 
+#include <stddef.h>
+
 /* After parsing: checks the options, asks for the password and starts the client library. */
 enum ls_ctl_exit ls_ctl_login_prepare(void);
 
@@ -18,5 +20,16 @@ uint16_t ls_ctl_login_port(void);
 bool ls_ctl_log_in(struct ls_ctl_node *n);
 /* The server has refused the account, so that another attempt would only fill its log. */
 bool ls_ctl_login_refused(const struct ls_ctl_node *n);
+
+/* ---- what earlier logins have shown ---- */
+
+/* What this process has learned from its logins. A server logs each refusal, and may block the
+ * account, so a service must not repeat one every few seconds. For any thread. */
+
+/* From now on, a server that has refused all accounts is left alone for a time that grows with each
+ * refusal. It is for services: a command may be waiting for an account to arrive. */
+void ls_login_memory_back_off(void);
+/* The accounts have changed, so that time ends for all servers. */
+void ls_login_memory_retry(void);
 
 #endif

@@ -1,10 +1,10 @@
 /* lockstepctl conflicts: merges the conflicts that each node has lost, by table, key and
  * statement. */
 #include "plugin/ctl/cli/output.h"
+#include "plugin/ctl/cluster/clients.h"
 #include "plugin/ctl/cluster/cluster.h"
 #include "plugin/ctl/cluster/facts.h"
 #include "plugin/ctl/cluster/members.h"
-#include "plugin/ctl/cluster/sessions.h"
 #include "plugin/ctl/os/terminal.h"
 #include "plugin/problems/public.h"
 #include "wsrep/base/alloc.h"

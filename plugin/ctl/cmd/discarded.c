@@ -1,9 +1,9 @@
 /* lockstepctl discarded and discarded dismiss: list the commits that votes have discarded, and end
  * the reports on them. */
-#include "plugin/ctl/cluster/discarded.h"
 #include "plugin/ctl/cli/moment.h"
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/cluster/jobs.h"
+#include "plugin/ctl/cluster/reports.h"
 #include "plugin/ctl/cluster/wait.h"
 #include "plugin/records/job.h"
 

@@ -8,7 +8,6 @@
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/cluster/cluster.h"
 #include "plugin/ctl/cluster/login.h"
-#include "plugin/ctl/host/address_options.h"
 #include "plugin/ctl/host/arbitrator.h"
 #include "plugin/ctl/host/node_files.h"
 #include "plugin/ctl/host/node_options.h"

@@ -4,7 +4,6 @@
 
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/cluster/jobs.h"
-#include "plugin/ctl/cluster/obstacle.h"
 #include "plugin/ctl/cluster/wait.h"
 #include "plugin/ctl/compare/definitions.h"
 #include "plugin/problems/backup.h"

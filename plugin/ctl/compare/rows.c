@@ -5,15 +5,15 @@
  *
  * A throttled comparison runs unattended. Its snapshots lock only the table that it is reading, and
  * it neither rests nor calls its guide while they are open. Any comparison gives way to statements
- * that wait for a table (waiters.h). */
+ * that wait for a table (peers.h). */
 #include "plugin/ctl/compare/rows.h"
 
 #include "plugin/ctl/cli/interrupt.h"
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/compare/align.h"
 #include "plugin/ctl/compare/definitions.h"
+#include "plugin/ctl/compare/peers.h"
 #include "plugin/ctl/compare/report.h"
-#include "plugin/ctl/compare/waiters.h"
 #include "plugin/ctl/schema/foreign_keys.h"
 #include "wsrep/base/alloc.h"
 #include "wsrep/os/clock.h"

@@ -5,7 +5,7 @@
 #include "gcomm/log/log.h"
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/cluster/wait.h"
-#include "plugin/ctl/host/node_secrecy.h"
+#include "plugin/ctl/host/node_options.h"
 #include "plugin/ctl/host/service.h"
 #include "plugin/ctl/host/tls_files.h"
 #include "plugin/ctl/os/admin.h"

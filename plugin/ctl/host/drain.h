@@ -1,4 +1,5 @@
-/* Takes the local node out of the load balancers' rotation, and puts it back. */
+/* Takes the local node out of the load balancers' rotation, and puts it back. It also says what to
+ * change in a proxy when a data node comes or goes. */
 #ifndef LS_CTL_HOST_DRAIN_H
 #define LS_CTL_HOST_DRAIN_H
 
@@ -17,5 +18,12 @@ enum ls_ctl_exit ls_drain_end(struct ls_ctl_node *n, const json_t *files);
 bool ls_drain_file_counts(const struct ls_ctl_node *n, const char *path);
 /* Warns, and returns false, if no health endpoint tells load balancers of a drain. */
 bool ls_drain_is_heeded(const struct ls_ctl_node *n, const json_t *files);
+
+/* ---- advice on a proxy ---- */
+
+/* Prints how to add the new node n, which is connected and has this address, to each proxy. */
+void ls_proxy_advise_addition(const struct ls_ctl_node *n, const char *host);
+/* Prints how to take the node with this name out of each proxy. */
+void ls_proxy_advise_removal(const char *name);
 
 #endif

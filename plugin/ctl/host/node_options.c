@@ -3,22 +3,140 @@
 
 #include "gcomm/options/cluster_url.h"
 #include "plugin/ctl/cli/option_file.h"
+#include "plugin/ctl/cli/output.h"
+#include "plugin/ctl/cluster/admin_login.h"
 #include "plugin/ctl/cluster/members.h"
-#include "plugin/ctl/host/address_options.h"
-#include "plugin/ctl/host/node_secrecy.h"
+#include "plugin/ctl/cluster/tls_places.h"
 #include "plugin/ctl/host/option_edits.h"
 #include "plugin/ctl/host/tls_identity.h"
 #include "plugin/ctl/host/unpatched_settings.h"
+#include "plugin/ctl/os/host.h"
+#include "plugin/records/encryption.h"
 #include "wsrep/base/alloc.h"
 #include "wsrep/base/hash.h"
 #include "wsrep/base/options.h"
 #include "wsrep/base/text.h"
+#include "wsrep/os/cipher.h"
 #include "wsrep/os/file.h"
 
+#include <ctype.h>
 #include <stdlib.h>
 #include <string.h>
 
 #define LINE "%-32s = %s\n"
+
+/* ---- settings with the node's address ---- */
+
+/* Finds and replaces an IP address in settings. */
+
+static const char *const names[] = {"wsrep-provider-options", "wsrep-node-incoming-address",
+                                    "wsrep-sst-receive-address", "bind-address"};
+#define NAME_COUNT (sizeof(names) / sizeof(names[0]))
+
+static size_t index_of(const char *name)
+{
+    size_t i = 0;
+
+    while (i < NAME_COUNT && strcmp(names[i], name) != 0) {
+        i++;
+    }
+    return i;
+}
+
+/* name is as in struct ls_ctl_setting. */
+static bool may_hold_address(const char *name)
+{
+    return index_of(name) < NAME_COUNT;
+}
+
+static bool is_ipv6(const char *host)
+{
+    return strchr(host, ':') != NULL;
+}
+
+static bool continues(char c, const char *host)
+{
+    return isalnum((unsigned char)c) || c == '.' || (c == ':' && is_ipv6(host));
+}
+
+/* The next place from `at` on where the whole IP address stands; NULL if there is none. */
+static const char *find_host(const char *text, const char *at, const char *host)
+{
+    for (; ls_address_is_numeric(host) && (at = strstr(at, host)) != NULL; at++) {
+        if ((at == text || !continues(at[-1], host)) && !continues(at[strlen(host)], host)) {
+            return at;
+        }
+    }
+    return NULL;
+}
+
+/* The text with the host of `to` for the IP address of `from`, and with its port where that of
+ * `from` follows. For free(). */
+static char *readdress(const char *text, const struct ls_address *from, const struct ls_address *to)
+{
+    const char *bracket = is_ipv6(from->host) ? "]" : "", *rest = text;
+    LS_AUTO char *port = ls_ctl_format("%s:%u", bracket, from->port);
+    struct ls_ctl_buf out = {};
+
+    for (const char *at; (at = find_host(text, rest, from->host)) != NULL;) {
+        ls_ctl_buf_add(&out, "%.*s%s", (int)(at - rest), rest, to->host);
+        rest = at + strlen(from->host);
+        if (strncmp(rest, port, strlen(port)) == 0 && !isdigit((unsigned char)rest[strlen(port)])) {
+            ls_ctl_buf_add(&out, "%s:%u", bracket, to->port);
+            rest += strlen(port);
+        }
+    }
+    ls_ctl_buf_add(&out, "%s", rest);
+    return out.text;
+}
+
+struct obstacles {
+    const char *host;
+    bool same_kind;
+    char *places[NAME_COUNT];
+};
+
+static void note_address(const struct ls_ctl_setting *s, void *ctx)
+{
+    struct obstacles *o = ctx;
+    size_t i = index_of(s->name);
+
+    if (i < NAME_COUNT && ls_ctl_is_server_group(s->group)) {
+        bool stays = s->value != NULL && find_host(s->value, s->value, o->host) != NULL &&
+                     !(o->same_kind && strcmp(s->path, ls_setup_settings_path()) == 0);
+
+        free(o->places[i]);
+        o->places[i] = stays ? ls_ctl_format("%s in %s, line %d", s->name, s->path, s->line) : NULL;
+    }
+}
+
+enum ls_ctl_exit ls_setup_readdress_check(const struct ls_address *from,
+                                          const struct ls_address *to)
+{
+    struct obstacles o = {.host = from->host,
+                          .same_kind = is_ipv6(from->host) == is_ipv6(to->host)};
+    LS_AUTO_BUF struct ls_ctl_buf all = {};
+    struct ls_error err;
+    enum ls_ctl_exit code = LS_CTL_OK;
+
+    if (strcmp(from->host, to->host) != 0 &&
+        ls_ctl_option_files_read(note_address, &o, &err) != LS_OK) {
+        code = ls_ctl_fail(LS_CTL_USAGE, "%s", err.text);
+    }
+    for (size_t i = 0; i < NAME_COUNT; i++) {
+        if (o.places[i] != NULL) {
+            ls_ctl_buf_add(&all, "%s%s", all.size > 0 ? "; " : "", o.places[i]);
+        }
+        free(o.places[i]);
+    }
+    if (code == LS_CTL_OK && all.size > 0) {
+        code = ls_ctl_fail(LS_CTL_REFUSED,
+                           "Nothing was changed, because the old address %s is also set by %s. Put "
+                           "the new one there, and repeat this command",
+                           from->host, all.text);
+    }
+    return code;
+}
 
 /* ---- reading ---- */
 
@@ -48,8 +166,7 @@ static void note(const struct ls_ctl_setting *s, void *ctx)
     if (strcmp(s->path, ls_setup_settings_path()) != 0) {
         return;
     }
-    if (ls_setup_may_hold_address(s->name) &&
-        f->holder_count < sizeof(f->holders) / sizeof(f->holders[0])) {
+    if (may_hold_address(s->name) && f->holder_count < sizeof(f->holders) / sizeof(f->holders[0])) {
         f->holders[f->holder_count++] = s->line;
     }
     if (!ls_ctl_is_server_group(s->group)) {
@@ -302,8 +419,7 @@ static char *edit_line(const struct ls_option_line *l, void *ctx)
     }
     for (size_t i = 0; f->new_address != NULL && i < f->holder_count; i++) {
         if (l->number == f->holders[i]) {
-            LS_AUTO char *moved =
-                ls_setup_readdress(l->text, &f->settings.member.address, f->new_address);
+            LS_AUTO char *moved = readdress(l->text, &f->settings.member.address, f->new_address);
 
             return ls_ctl_format("%s%s", moved, l->ending);
         }
@@ -393,4 +509,126 @@ enum ls_rc ls_setup_settings_move(const struct ls_address *to, const char *peers
 
     LS_TRY(find(&f, err));
     return ls_option_file_rewrite(ls_setup_settings_path(), edit_line, &f, err);
+}
+
+/* ---- settings that keep the data from outsiders ---- */
+
+#define LOOPBACK "127.0.0.1"
+#define SOCKOPT_START "bind=" LOOPBACK ",reuseport,sourceport="
+#define SST_PORT 4444
+
+/* skip-ssl is a choice too. */
+static void note_own_tls(const struct ls_ctl_setting *s, void *has_own)
+{
+    const bool is_off =
+        strcmp(s->name, "skip-ssl") == 0 || strcmp(s->name, "disable-ssl") == 0 ||
+        (strcmp(s->name, "ssl") == 0 && s->value != NULL && !ls_setting_is_on(s->value));
+    const bool names_file = (strcmp(s->name, "ssl-cert") == 0 || strcmp(s->name, "ssl-key") == 0) &&
+                            s->value != NULL && strstr(s->value, LS_SETUP_SQL_TLS_DIR) == NULL;
+
+    *(bool *)has_own |= ls_ctl_is_server_group(s->group) && (is_off || names_file);
+}
+
+void ls_setup_secrecy_add_certificate(struct ls_ctl_buf *b)
+{
+    bool has_own = false;
+
+    (void)ls_ctl_option_files_read(note_own_tls, &has_own, NULL);
+    if (!has_own) {
+        ls_ctl_buf_add(b, "\n# Clients can use TLS. lockstepctl verifies this certificate.\n");
+        ls_setup_settings_add(b, "ssl_key", LS_SETUP_SQL_TLS_DIR "/key.pem");
+        ls_setup_settings_add(b, "ssl_cert", LS_SETUP_SQL_CERT);
+    }
+}
+
+/* The port that the operator has chosen for the joiner's script, or 0. */
+static uint16_t own_sst_port(void)
+{
+    LS_AUTO char *own = ls_ctl_server_setting("wsrep-sst-receive-address");
+    struct ls_address given = {};
+
+    if (own != NULL) {
+        (void)ls_address_parse_setting(own, 0, &given, NULL);
+    }
+    return given.port;
+}
+
+void ls_setup_secrecy_add_sockopt(struct ls_ctl_buf *b)
+{
+    const uint16_t own = own_sst_port();
+    LS_AUTO char *value = ls_ctl_format(SOCKOPT_START "%u", own != 0 ? own : SST_PORT);
+
+    ls_setup_settings_add(b, "sockopt", value);
+}
+
+void ls_setup_secrecy_add_receiver(struct ls_ctl_buf *b)
+{
+    const uint16_t own = own_sst_port();
+    LS_AUTO char *address = own != 0 ? ls_ctl_format(LOOPBACK ":%u", own) : ls_ctl_format(LOOPBACK);
+
+    ls_setup_settings_add(b, "wsrep_sst_receive_address", address);
+}
+
+bool ls_setup_secrecy_binds_sst(const struct ls_ctl_setting *s)
+{
+    if (s->value == NULL || !ls_file_is_same(s->path, ls_setup_settings_path())) {
+        return false;
+    }
+    return strcmp(s->name, "sockopt") == 0
+               ? strncmp(s->value, SOCKOPT_START, strlen(SOCKOPT_START)) == 0
+               : strcmp(s->name, "wsrep-sst-receive-address") == 0 &&
+                     strncmp(s->value, LOOPBACK, strlen(LOOPBACK)) == 0;
+}
+
+static void note_encryption(const struct ls_ctl_setting *s, void *encrypts)
+{
+    *(bool *)encrypts |=
+        ls_ctl_is_server_group(s->group) && ls_setting_means_encryption(s->name, s->value);
+}
+
+const char *ls_setup_secrecy_log_option(void)
+{
+    LS_AUTO char *key_file = ls_ctl_provider_setting("log.key_file");
+    LS_AUTO char *wanted = ls_ctl_provider_setting("log.encrypt");
+    bool encrypts = false;
+
+    (void)ls_ctl_option_files_read(note_encryption, &encrypts, NULL);
+    return encrypts && (key_file == NULL || key_file[0] == '\0') && ls_setting_is_on(wanted)
+               ? "log.key_file=" LS_SETUP_LOG_KEYS ";"
+               : "";
+}
+
+enum ls_rc ls_setup_secrecy_make_log_key(const char *path, const char *owner, struct ls_error *err)
+{
+    LS_AUTO_BUF struct ls_ctl_buf text = {};
+    uint8_t key[LS_CIPHER_KEY_BYTES];
+
+    if (ls_file_exists(path)) {
+        return LS_OK;
+    }
+    ls_cipher_random(key, sizeof(key));
+    ls_ctl_buf_add(&text, "1;");
+    for (size_t i = 0; i < sizeof(key); i++) {
+        ls_ctl_buf_add(&text, "%02x", key[i]);
+    }
+    ls_ctl_buf_add(&text, "\n");
+    LS_TRY(ls_host_put_file(path, 0600, owner, text.text, err));
+    ls_ctl_say(LS_CTL_PLAIN, "The write-set log is encrypted with the key in %s. Back that up.",
+               path);
+    return LS_OK;
+}
+
+enum ls_rc ls_setup_secrecy_admit_server(struct ls_ctl_node *n, struct ls_error *err)
+{
+    struct ls_ctl_admin admin;
+
+    if (ls_ctl_admin_has_node_certificate(n) ||
+        ls_ctl_admin_read_datadir(ls_ctl_variable(n, "datadir"), &admin, NULL) != LS_OK ||
+        !admin.verify_by_ca) {
+        return LS_OK;
+    }
+    ls_ctl_warn("This server has its own TLS settings, so lockstepctl can no longer verify all "
+                "servers by the cluster's CA. On each node, set ssl-ca and ssl-verify-server-cert "
+                "in the group [lockstepctl]");
+    return ls_ctl_admin_create(n, NULL, &admin, err);
 }

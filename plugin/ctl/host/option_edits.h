@@ -49,4 +49,17 @@ void ls_option_add_quoted(struct ls_ctl_buf *out, const char *value);
 /* Adds a value, in quotes if it needs them. */
 void ls_option_add_value(struct ls_ctl_buf *out, const char *value);
 
+/* ---- the place of the node's option file ---- */
+
+/* Where the node's option file is: in the last directory that the server's option files include,
+ * under a name that sorts after the distribution's files. Once it exists, it is found in any of
+ * those directories. */
+
+/* The first call asks the server, and must not run beside another. */
+const char *ls_setup_settings_path(void);
+/* The server's first default file, if none of them includes a directory; otherwise NULL. */
+const char *ls_setup_place_lacking(void);
+/* For a file that does not exist yet: takes the name that sorts last in its directory. */
+void ls_setup_place_last(void);
+
 #endif

@@ -4,7 +4,7 @@
 
 #include "plugin/ctl/cli/option_file.h"
 #include "plugin/ctl/cli/output.h"
-#include "plugin/ctl/host/option_place.h"
+#include "plugin/ctl/host/option_edits.h"
 #include "plugin/ctl/host/server_options.h"
 #include "plugin/ctl/host/service.h"
 #include "plugin/ctl/os/host.h"

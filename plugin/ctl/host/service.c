@@ -4,16 +4,17 @@
 #include "plugin/ctl/cli/interrupt.h"
 #include "plugin/ctl/cli/option_file.h"
 #include "plugin/ctl/cli/output.h"
-#include "plugin/ctl/cli/server_paths.h"
+#include "plugin/ctl/cli/server_facts.h"
 #include "plugin/ctl/cluster/login.h"
 #include "plugin/ctl/cluster/members.h"
 #include "plugin/ctl/cluster/wait.h"
 #include "plugin/ctl/host/node_files.h"
-#include "plugin/ctl/host/start_settings.h"
+#include "plugin/ctl/host/server_options.h"
 #include "plugin/ctl/os/admin.h"
 #include "plugin/ctl/os/child.h"
 #include "plugin/ctl/os/host.h"
 #include "plugin/ctl/os/input.h"
+#include "plugin/settings/start_file.h"
 #include "wsrep/os/clock.h"
 #include "wsrep/os/file.h"
 
@@ -351,4 +352,83 @@ enum ls_rc ls_local_server_make_run_dirs(const char *user, struct ls_error *err)
         }
     }
     return LS_OK;
+}
+
+/* ---- the shared settings ---- */
+
+struct gathering {
+    struct ls_argv words;
+    bool tries_each;
+};
+
+static void add_setting(void *gathering, const char *name, const char *value)
+{
+    struct gathering *g = gathering;
+    LS_AUTO_BY(ls_argv_free) struct ls_argv own = {};
+    char lines[LS_SHARED_ARGUMENTS_SIZE], *rest = lines;
+
+    ls_shared_arguments(name, value, lines);
+    while (rest[0] != '\0') {
+        ls_argv_add(&own, "%s", strsep(&rest, "\n"));
+    }
+    if (own.count > 0 && !(g->tries_each && ls_setup_refuses_options(own.items))) {
+        ls_argv_add_all(&g->words, own.items);
+    }
+}
+
+/* The installed server may be another one than that which has taken the values, and would not start
+ * with a collation or a locale that it lacks. */
+void ls_start_settings_add(struct ls_argv *words, const char *datadir)
+{
+    LS_AUTO char *home = ls_ctl_server_setting("wsrep-data-home-dir");
+    LS_AUTO char *usual = home == NULL && datadir == NULL ? ls_ctl_default_datadir() : NULL;
+    const char *dir = home != NULL ? home : datadir != NULL ? datadir : usual;
+    struct gathering g = {};
+
+    ls_shared_file_each(dir, add_setting, &g);
+    if (g.words.count > 0 && ls_setup_refuses_options(g.words.items) &&
+        !ls_setup_refuses_options(NULL)) {
+        ls_argv_free(&g.words);
+        g = (struct gathering){.tries_each = true};
+        ls_shared_file_each(dir, add_setting, &g);
+    }
+    if (g.words.count > 0) {
+        ls_argv_add_all(words, g.words.items);
+    }
+    ls_argv_free(&g.words);
+}
+
+/* ---- a temporary server ---- */
+
+enum ls_rc ls_temp_server_start(struct ls_temp_server *s, struct ls_child_plan plan,
+                                const char *option_file, const char *const *options,
+                                struct ls_error *err)
+{
+    LS_AUTO_BY(ls_argv_free) struct ls_argv a = {};
+
+    ls_argv_add_all(&a, plan.argv);
+    ls_argv_add(&a, "--defaults-file=%s", option_file);
+    ls_argv_add_all(&a, options);
+    plan.argv = a.items;
+    enum ls_rc rc = ls_child_start(&plan, &s->pid, err);
+    *s = (struct ls_temp_server){.pid = rc == LS_OK ? s->pid : 0};
+    return rc;
+}
+
+bool ls_temp_server_runs(struct ls_temp_server *s)
+{
+    if (s->pid != 0 && ls_child_has_ended(s->pid, &s->succeeded)) {
+        ls_offspring_kill(s->pid);
+        s->pid = 0;
+    }
+    return s->pid != 0;
+}
+
+void ls_temp_server_kill(struct ls_temp_server *s)
+{
+    if (s->pid != 0) {
+        ls_offspring_kill(s->pid);
+        ls_child_kill(s->pid);
+        s->pid = 0;
+    }
 }

@@ -1,11 +1,13 @@
 /* Starts and stops the local server and the arbitrator, with or without a supervisor. What is
- * started goes on if this process is interrupted or killed. */
+ * started goes on if this process is interrupted or killed. It also starts temporary servers. */
 #ifndef LS_CTL_HOST_SERVICE_H
 #define LS_CTL_HOST_SERVICE_H
 
 #include "plugin/ctl/cluster/node.h"
+#include "plugin/ctl/host/argv.h"
 #include "plugin/ctl/host/machine.h"
 #include "plugin/ctl/host/supervisor.h"
+#include "plugin/ctl/os/child.h"
 
 /* A start in progress. */
 struct ls_setup_start {
@@ -47,5 +49,29 @@ void ls_setup_start_scrub(void);
 
 /* Makes the directories below /run for the server's socket and pid file, which a boot removes. */
 enum ls_rc ls_local_server_make_run_dirs(const char *user, struct ls_error *err);
+
+/* ---- the shared settings ---- */
+
+/* The server's options for the shared settings (plugin/settings). */
+
+/* datadir: NULL for that of the option files. */
+void ls_start_settings_add(struct ls_argv *words, const char *datadir);
+
+/* ---- a temporary server ---- */
+
+/* A mariadbd that reads none of the machine's option files, and ends with this process. */
+
+struct ls_temp_server {
+    int pid;        /* 0: it does not run */
+    bool succeeded; /* it has exited with 0 */
+};
+
+/* plan.argv ends with the server's program. NULL ends the options. It does not wait. */
+enum ls_rc ls_temp_server_start(struct ls_temp_server *s, struct ls_child_plan plan,
+                                const char *option_file, const char *const *options,
+                                struct ls_error *err);
+/* When the server ends, these two kill what it has started, such as SST scripts. */
+bool ls_temp_server_runs(struct ls_temp_server *s);
+void ls_temp_server_kill(struct ls_temp_server *s);
 
 #endif

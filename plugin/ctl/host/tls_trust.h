@@ -1,5 +1,6 @@
 /* The cluster's record of keys (rule 52) as a member shows it, and its copy in this machine's
- * ca.pem, by which a node without a log knows the other nodes. */
+ * ca.pem, by which a node without a log knows the other nodes. It also reads how a running node
+ * uses TLS. */
 #ifndef LS_CTL_HOST_TLS_TRUST_H
 #define LS_CTL_HOST_TLS_TRUST_H
 
@@ -22,5 +23,21 @@ struct ls_key_id ls_tls_trust_key_of(const struct ls_ctl_node *n, const char *uu
 
 /* Adds `more` to *lines. A revoked key is not trusted, and stays revoked. */
 void ls_tls_trust_merge(struct ls_key_lines *lines, const struct ls_key_lines *more);
+
+/* ---- how a node uses TLS ---- */
+
+/* How a running node uses TLS for replication. For `tls status` and `doctor`. */
+
+#define LS_CTL_TLS_WARN_DAYS 30
+
+struct ls_ctl_node_tls {
+    bool on;
+    bool dynamic;    /* it also admits plain connections */
+    bool transition; /* but only until all nodes are adopted */
+    bool days_known; /* from the status plugin, or from the files of the local node */
+    int64_t days;    /* until its certificate or an issuer expires; negative afterwards */
+};
+
+struct ls_ctl_node_tls ls_ctl_node_tls(const struct ls_ctl_node *n);
 
 #endif

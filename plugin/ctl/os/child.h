@@ -5,6 +5,7 @@
 #include "wsrep/base/error.h"
 
 #include <stddef.h>
+#include <stdint.h>
 
 struct ls_child_plan {
     const char *const *argv; /* ends with NULL; the first is looked up in PATH, then /usr/sbin */
@@ -32,5 +33,15 @@ void ls_child_terminate(int pid);
 void ls_child_hang_up(int pid);
 /* Kills it, and waits. */
 void ls_child_kill(int pid);
+
+/* ---- a child's own children ---- */
+
+/* A child together with what it has started, such as a server's SST scripts. */
+
+/* Kills every process of the session that this child leads, and waits until none runs. It does not
+ * reap the child. Call it before that or right after, while no other process can have the id. */
+void ls_offspring_kill(int pid);
+/* The child's resident memory; 0 if that is unknown. */
+uint64_t ls_offspring_memory(int pid);
 
 #endif

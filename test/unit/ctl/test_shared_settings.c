@@ -4,7 +4,7 @@
 #include "gcomm/options/option_table.h"
 #include "plugin/ctl/cli/option_file.h"
 #include "plugin/ctl/cli/text.h"
-#include "plugin/ctl/cluster/overridden_lines.h"
+#include "plugin/ctl/cluster/shared_settings.h"
 #include "plugin/ctl/cmd/set/value.h"
 #include "plugin/settings/start_file.h"
 #include "wsrep/os/machine.h"

@@ -1,18 +1,19 @@
 /* Requests to S3, which libcurl sends. A URL is built in the canonical form of its signature: a
  * path that needs no escapes, and parameters that are sorted and escaped. */
+#include "plugin/ctl/archive/bucket/bucket.h"
 #include "plugin/ctl/archive/bucket/credentials.h"
 #include "plugin/ctl/archive/bucket/driver.h"
 #include "plugin/ctl/archive/bucket/s3_reply.h"
 #include "plugin/ctl/archive/bucket/signature.h"
-#include "plugin/ctl/archive/bucket/web_identity.h"
 #include "plugin/ctl/cli/interrupt.h"
 #include "plugin/ctl/cli/moment.h"
 #include "plugin/ctl/os/date.h"
-#include "plugin/ctl/os/md5.h"
+#include "plugin/ctl/os/digests.h"
 #include "wsrep/base/alloc.h"
 #include "wsrep/base/text.h"
 #include "wsrep/os/cipher.h"
 #include "wsrep/os/clock.h"
+#include "wsrep/os/file.h"
 
 #include <curl/curl.h>
 #include <stdlib.h>
@@ -23,6 +24,84 @@
 #define PREFIX_BYTES_MAX 700 /* a key has at most 1,024 */
 #define REREAD_US 10000000
 #define EXCHANGE_US 600000000 /* a temporary key lasts for at least 15 minutes */
+
+/* ---- a temporary key ---- */
+
+/* Exchanges a web identity token, such as that of a Kubernetes service account, for a temporary key
+ * (AssumeRoleWithWebIdentity). The token goes to s3-sts-endpoint and nowhere else. */
+
+#define TOKEN_BYTES_MAX 65536
+
+/* The body of the request. It reads the token again, since that is rotated. */
+static enum ls_rc web_identity_form(const struct ls_bucket_choice *c, struct ls_ctl_buf *out,
+                                    struct ls_error *err)
+{
+    LS_AUTO char *text = NULL;
+    size_t size = 0;
+    enum ls_rc rc = ls_file_read_small(c->token_file, TOKEN_BYTES_MAX, &text, &size, err);
+    const char *token = rc == LS_OK ? ls_text_trim(text) : "";
+
+    if (token[0] == '\0') {
+        rc = rc != LS_OK ? rc : ls_error_set(err, LS_E_IO, "it is empty");
+        (void)ls_error_wrap(err, rc, "cannot use s3-web-identity-token-file %s", c->token_file);
+        return err->code = LS_E_IO;
+    }
+    ls_ctl_buf_add(out, "Action=AssumeRoleWithWebIdentity&Version=2011-06-15&"
+                        "RoleSessionName=lockstep&RoleArn=");
+    ls_signature_escape(out, c->role);
+    ls_ctl_buf_add(out, "&WebIdentityToken=");
+    ls_signature_escape(out, token);
+    ls_cipher_wipe(text, size);
+    return LS_OK;
+}
+
+/* Makes no request. LS_E_INVAL: the settings are wrong. LS_E_IO: the token cannot be read. */
+static enum ls_rc web_identity_check(const struct ls_bucket_choice *c, struct ls_error *err)
+{
+    LS_AUTO_BUF struct ls_ctl_buf form = {};
+
+    if (!ls_bucket_is_set(c->role) || !ls_bucket_is_set(c->sts_endpoint)) {
+        return ls_error_set(err, LS_E_INVAL,
+                            "s3-web-identity-token-file needs s3-role-arn and s3-sts-endpoint");
+    }
+    if ((strncasecmp(c->sts_endpoint, "https://", strlen("https://")) != 0 &&
+         strncasecmp(c->sts_endpoint, "http://", strlen("http://")) != 0) ||
+        strpbrk(c->sts_endpoint, "@?# ") != NULL) {
+        return ls_error_set(err, LS_E_INVAL,
+                            "s3-sts-endpoint must be https://HOST[:PORT] or http://HOST[:PORT]");
+    }
+    LS_TRY(web_identity_form(c, &form, err));
+    ls_cipher_wipe(form.text, form.size);
+    return LS_OK;
+}
+
+/* Changes *out only on success. LS_E_BUSY: another attempt may succeed. */
+static enum ls_rc web_identity_take_reply(long status, const struct ls_ctl_buf *reply,
+                                          struct ls_credentials *out, struct ls_error *err)
+{
+    struct ls_s3_error e;
+
+    if (status == 200) {
+        return ls_s3_read_credentials(ls_ctl_buf_text(reply), reply->size, out)
+                   ? LS_OK
+                   : ls_error_set(err, LS_E_IO, "the reply of s3-sts-endpoint has no usable key");
+    }
+    ls_s3_read_error(ls_ctl_buf_text(reply), reply->size, &e);
+    /* The program that rotates the token may be late. STS also calls a valid token invalid while it
+     * cannot get the keys of its issuer. */
+    bool passes = (status >= 500 && status != 501) || status == 408 || status == 429 ||
+                  strncmp(e.code, "ExpiredToken", strlen("ExpiredToken")) == 0 ||
+                  strcmp(e.code, "InvalidIdentityToken") == 0 ||
+                  strcmp(e.code, "IDPCommunicationError") == 0 || strcmp(e.code, "Throttling") == 0;
+    /* The message is left out, because it may quote the token. */
+    return ls_error_set(err, passes ? LS_E_BUSY : LS_E_IO,
+                        "s3-sts-endpoint gives no key for the token: HTTP %ld%s%s. Check "
+                        "s3-role-arn, and that the role trusts the token's issuer, audience and "
+                        "subject",
+                        status, e.code[0] != '\0' ? " " : "", e.code);
+}
+
+/* ---- requests ---- */
 
 struct endpoint {
     const char *option, *url;
@@ -287,11 +366,11 @@ static enum ls_rc exchange_token(struct s3 *s, struct ls_error *err)
     LS_AUTO_BUF struct ls_ctl_buf form = {};
     long status = 0;
 
-    LS_TRY(ls_web_identity_form(s->choice, &form, err));
+    LS_TRY(web_identity_form(s->choice, &form, err));
     curl_easy_setopt(s->curl, CURLOPT_POSTFIELDS, form.text);
     enum ls_rc rc = perform(s, sts.url, &sts, &status, err);
     ls_cipher_wipe(form.text, form.size);
-    rc = rc != LS_OK ? rc : ls_web_identity_take_reply(status, s->reply, &s->credentials, err);
+    rc = rc != LS_OK ? rc : web_identity_take_reply(status, s->reply, &s->credentials, err);
     return rc == LS_E_CORRUPT ? LS_E_IO : rc; /* it says nothing about an object */
 }
 
@@ -546,6 +625,6 @@ enum ls_rc ls_s3_open(const char *place, const struct ls_bucket_choice *choice,
     s->choice = choice;
     *out = &s->driver;
     LS_TRY(take_place(s, place, err));
-    return by_token ? ls_web_identity_check(choice, err)
+    return by_token ? web_identity_check(choice, err)
                     : ls_credentials_read(choice->credentials_file, &s->credentials, err);
 }

@@ -1,7 +1,7 @@
 /* See signature.h. libcurl can sign too, but its releases get the query wrong in several ways. */
 #include "plugin/ctl/archive/bucket/signature.h"
 
-#include "plugin/ctl/os/hmac.h"
+#include "plugin/ctl/os/digests.h"
 #include "plugin/ctl/os/x509.h"
 #include "wsrep/base/text.h"
 #include "wsrep/os/cipher.h"

@@ -8,7 +8,7 @@
 #include "plugin/ctl/archive/health/audit.h"
 #include "plugin/ctl/archive/health/job_status.h"
 #include "plugin/ctl/archive/history/ancestry.h"
-#include "plugin/ctl/archive/store/timelines.h"
+#include "plugin/ctl/archive/store/store.h"
 #include "plugin/ctl/cli/interrupt.h"
 #include "plugin/ctl/cli/moment.h"
 #include "plugin/ctl/cluster/jobs.h"

@@ -6,7 +6,6 @@
 #include "plugin/ctl/archive/store/bucket_listing.h"
 #include "plugin/ctl/archive/store/catalog.h"
 #include "plugin/ctl/archive/store/store.h"
-#include "plugin/ctl/archive/store/timelines.h"
 #include "plugin/ctl/cli/moment.h"
 #include "plugin/ctl/cli/output.h"
 #include "wsrep/base/alloc.h"

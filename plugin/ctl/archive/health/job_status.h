@@ -4,10 +4,24 @@
 #ifndef LS_CTL_ARCHIVE_HEALTH_JOB_STATUS_H
 #define LS_CTL_ARCHIVE_HEALTH_JOB_STATUS_H
 
-#include "plugin/ctl/archive/health/obstacles.h"
 #include "plugin/ctl/archive/history/source.h"
+#include "plugin/ctl/archive/rebuild/ddl_outcomes.h"
+#include "plugin/ctl/cluster/jobs.h"
 #include "plugin/ctl/cluster/node.h"
 #include "plugin/problems/backup.h"
+#include "plugin/records/barrier.h"
+
+/* All zero: it has read nothing. */
+struct ls_obstacles {
+    int64_t after; /* the backup's seqno */
+    struct ls_history history;
+    struct ls_ddl_outcomes endings;
+    struct ls_ctl_obstacle found;
+
+    /* The pause of a repair whose rows have not all followed yet. */
+    int64_t repair_seqno, repair_heard_us;
+    char repair_id[LS_BARRIER_ID_DIGITS + 1];
+};
 
 /* Sets these fields, removes those that are null, and keeps the others. Takes the reference. n is
  * connected again if need be. */
@@ -45,7 +59,7 @@ struct ls_archive_poster ls_archive_poster_open(const char *store);
 /* Finds the node's log again, since its directory may have moved. */
 void ls_archive_poster_locate(const struct ls_archive_poster *p, struct ls_source *source);
 /* Call it as often as convenient. The progress counts only while the archive keeps up with the
- * server's seqno. It also posts what would stop a restore (obstacles.h). */
+ * server's seqno. It also posts what would stop a restore. */
 void ls_archive_post(struct ls_archive_poster *p, const struct ls_archive_progress *progress);
 void ls_archive_poster_close(struct ls_archive_poster *p);
 

@@ -3,7 +3,7 @@
 
 #include "plugin/ctl/archive/store/catalog.h"
 #include "plugin/ctl/archive/store/piece_index.h"
-#include "plugin/ctl/archive/store/timelines.h"
+#include "plugin/ctl/archive/store/store.h"
 #include "plugin/ctl/cli/interrupt.h"
 
 #include <inttypes.h>

@@ -3,7 +3,7 @@
 
 #include "gcomm/log/identity.h"
 #include "plugin/ctl/archive/store/catalog.h"
-#include "plugin/ctl/archive/store/timelines.h"
+#include "plugin/ctl/archive/store/store.h"
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/host/node_files.h"
 #include "wsrep/os/file.h"

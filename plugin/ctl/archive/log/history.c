@@ -24,6 +24,7 @@
 #define CONTROL_BYTES                                                                              \
     (LS_CONFIG_MAX_BYTES > LS_DIGEST_REPORT_SIZE_MAX ? LS_CONFIG_MAX_BYTES                         \
                                                      : LS_DIGEST_REPORT_SIZE_MAX)
+
 static_assert(LS_LOCK_HEADER_MAX + LS_LOCK_PART_MAX <= CONTROL_BYTES, "a record of locks fits");
 
 /* The fragments so far of a streaming transaction. */
@@ -477,4 +478,46 @@ enum ls_rc ls_history_next_patiently(struct ls_history *h, struct ls_error *err)
         }
         ls_ctl_sleep(POLL_US);
     }
+}
+
+/* ---- the cluster's settings ---- */
+
+#define TRANSPARENT "transparent"     /* null: the cluster format had no such setting */
+#define OTHER_ENGINES "other_engines" /* only if a value is chosen */
+
+struct ls_cluster_settings ls_cluster_settings_of(const struct ls_config *c)
+{
+    return (struct ls_cluster_settings){
+        .transparent = c->count == 0                       ? LS_SWITCH_UNKNOWN
+                       : c->format < LS_FORMAT_TRANSPARENT ? LS_SWITCH_ABSENT
+                       : c->plan.transparent_since != 0    ? LS_SWITCH_ON
+                                                           : LS_SWITCH_OFF,
+        .other_engines = (enum ls_engine_policy)c->plan.other_engines};
+}
+
+void ls_cluster_settings_record(const struct ls_cluster_settings *s, json_t *record)
+{
+    if (s->transparent != LS_SWITCH_UNKNOWN) {
+        json_object_set_new(record, TRANSPARENT,
+                            s->transparent == LS_SWITCH_ABSENT
+                                ? json_null()
+                                : json_boolean(s->transparent == LS_SWITCH_ON));
+    }
+    if (s->other_engines != LS_ENGINES_UNSET) {
+        json_object_set_new(record, OTHER_ENGINES,
+                            json_string(ls_engine_policy_name(s->other_engines)));
+    }
+}
+
+struct ls_cluster_settings ls_cluster_settings_recorded(const json_t *record)
+{
+    const json_t *value = json_object_get(record, TRANSPARENT);
+    const char *engines = json_string_value(json_object_get(record, OTHER_ENGINES));
+
+    return (struct ls_cluster_settings){.transparent = json_is_true(value)    ? LS_SWITCH_ON
+                                                       : json_is_false(value) ? LS_SWITCH_OFF
+                                                       : json_is_null(value)  ? LS_SWITCH_ABSENT
+                                                                              : LS_SWITCH_UNKNOWN,
+                                        .other_engines =
+                                            ls_engine_policy_parse(engines != NULL ? engines : "")};
 }

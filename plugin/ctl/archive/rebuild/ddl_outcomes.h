@@ -50,4 +50,14 @@ void ls_ddl_outcomes_sum_up(size_t failed_alike);
 enum ls_rc ls_ddl_outcomes_check_premise(const struct ls_rulings *r, const struct ls_transaction *t,
                                          struct ls_ctl_node *n, struct ls_error *err);
 
+/* ---- user variables ---- */
+
+/* Finds statements whose result the log lacks. Under binlog_format=STATEMENT, a server without
+ * log_bin replicates no user variable, so only the origin has stored the right rows. */
+
+/* An error if h->transaction may read such a variable, and the user has not accepted that. Unless n
+ * is NULL, the triggers and routines that it can reach on that server count too. */
+enum ls_rc ls_variables_check(struct ls_history *h, const struct ls_rulings *rulings,
+                              struct ls_ctl_node *n, struct ls_error *err);
+
 #endif

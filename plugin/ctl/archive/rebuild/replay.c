@@ -1,20 +1,217 @@
 /* See replay.h. */
 #include "plugin/ctl/archive/rebuild/replay.h"
 
+#include "plugin/binlog/events.h"
+#include "plugin/binlog/values.h"
 #include "plugin/ctl/archive/history/repair_record.h"
 #include "plugin/ctl/archive/log/changes.h"
-#include "plugin/ctl/archive/rebuild/delete_history.h"
+#include "plugin/ctl/archive/log/history.h"
+#include "plugin/ctl/archive/rebuild/ddl_outcomes.h"
 #include "plugin/ctl/archive/rebuild/event_status.h"
-#include "plugin/ctl/archive/rebuild/grantors.h"
-#include "plugin/ctl/archive/rebuild/outside_rows.h"
-#include "plugin/ctl/archive/rebuild/user_variables.h"
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/cluster/binlog_statement.h"
+#include "plugin/ctl/cluster/node.h"
 #include "plugin/records/barrier.h"
+#include "plugin/records/feed.h"
+#include "plugin/sql/head.h"
+#include "wsrep/base/alloc.h"
+#include "wsrep/base/error.h"
 
 #include <inttypes.h>
+#include <stdlib.h>
 
 #define EXCERPT_SIZE 80
+
+/* ---- DELETE HISTORY ---- */
+
+/* Completes DELETE HISTORY on a table with PARTITION BY SYSTEM_TIME LIMIT. An applier looks for its
+ * rows in only one partition, and keeps the others (docs/reference/server-faults.md). The
+ * statement has removed all versions that ended before some time, which its rows show. */
+
+struct delete_history {
+    struct ls_ctl_node *node;
+    bool active;        /* the events at hand are of such a statement */
+    int64_t end_column; /* ROW END, from 1; 0: it is implicit */
+    char newest[LS_VALUE_TEXT_SIZE];
+};
+
+static enum ls_rc check_partitions(struct delete_history *x, const struct ls_binlog_event *e,
+                                   struct ls_ctl_node *n, struct ls_error *err)
+{
+    struct ls_table_map map;
+
+    if (!ls_table_map_read(e, &map)) {
+        return ls_error_set(err, LS_E_PROTO, "a DELETE HISTORY has an invalid table map");
+    }
+    LS_AUTO char *column = ls_ctl_value(
+        n,
+        "SELECT COALESCE((SELECT ORDINAL_POSITION FROM information_schema.COLUMNS WHERE "
+        "TABLE_SCHEMA = '%s' AND TABLE_NAME = '%s'"
+        " AND GENERATION_EXPRESSION = 'ROW END'), 0) FROM information_schema.PARTITIONS"
+        " WHERE TABLE_SCHEMA = '%s' AND TABLE_NAME = '%s' AND PARTITION_METHOD = 'SYSTEM_TIME' AND "
+        "PARTITION_DESCRIPTION IS NULL",
+        map.db, map.name, map.db, map.name);
+    x->active = column != NULL;
+    x->end_column = column != NULL ? strtoll(column, NULL, 10) : 0;
+    return ls_check_query(n->error_number == 0, n, err);
+}
+
+/* An implicit ROW END is the last TIMESTAMP. */
+static bool read_rows(struct delete_history *x, const struct ls_change *c)
+{
+    LS_AUTO struct ls_value *values = ls_alloc((c->map->count + 1) * sizeof(*values));
+    struct ls_rows rows = c->rows;
+    char text[LS_VALUE_TEXT_SIZE];
+    bool valid = false;
+    uint32_t end = 0;
+
+    for (uint32_t i = 0; i < c->map->count; i++) {
+        if (c->map->columns[i].type == LS_TYPE_TIMESTAMP &&
+            (x->end_column == 0 || x->end_column == i + 1)) {
+            end = i;
+            valid = rows.kind == LS_ROW_DELETE;
+        }
+    }
+    while (valid && ls_reader_left(&rows.rest) > 0) {
+        valid = ls_rows_next_image(&rows, c->map, 0, values) && values[end].state == LS_VALUE_SET;
+        if (valid) {
+            ls_value_format(&c->map->columns[end], &values[end], false, text);
+            if (strcmp(text, x->newest) > 0) {
+                memcpy(x->newest, text, sizeof(text));
+            }
+        }
+    }
+    return valid;
+}
+
+static enum ls_rc take_event(void *ctx, const struct ls_change *c, struct ls_error *err)
+{
+    struct delete_history *x = ctx;
+    struct ls_ctl_node *n = x->node;
+
+    if (c->text != NULL) {
+        *x = (struct delete_history){.node = n, .active = ls_changes_deletes_history(&c->event)};
+        return LS_OK;
+    }
+    if (x->active && c->event.type == LS_EVENT_TABLE_MAP) {
+        return check_partitions(x, &c->event, n, err);
+    }
+    x->active = x->active && c->map != NULL && read_rows(x, c);
+    if (!x->active || (c->rows.flags & LS_ROWS_STATEMENT_END) == 0) {
+        return LS_OK;
+    }
+    x->active = false;
+    if (!ls_ctl_exec(n,
+                     "SET STATEMENT time_zone = '+00:00' FOR DELETE HISTORY FROM `%s`.`%s`"
+                     " BEFORE SYSTEM_TIME TIMESTAMP ADDTIME(TIMESTAMP'%s', '0.000001')",
+                     c->map->db, c->map->name, x->newest)) {
+        return ls_error_set(err, LS_E_IO, "cannot delete the history of %s.%s: %.300s", c->map->db,
+                            c->map->name, n->error);
+    }
+    return LS_OK;
+}
+
+/* n's server has applied h->transaction, and nothing later. */
+static enum ls_rc delete_history_complete(struct ls_history *h, struct ls_ctl_node *n,
+                                          struct ls_error *err)
+{
+    return ls_changes_each(h, take_event, &(struct delete_history){.node = n}, err);
+}
+
+/* ---- who has run a GRANT ---- */
+
+/* Only the origin of a GRANT stores who has run it; an applier stores its own name. The restored
+ * server also replaces the origin, so it gets the statement's invoker. */
+
+#define EARLIER "<before the restore>"
+
+/* NULL stands for an applier's name. */
+static enum ls_rc replace(struct ls_ctl_node *n, const char *from, const char *to,
+                          struct ls_error *err)
+{
+    static const struct {
+        const char *name, *applier;
+    } tables[] = {{"tables_priv", "<wsrep_applier>@"},
+                  {"procs_priv", "<wsrep_applier>@"},
+                  {"proxies_priv", ""}};
+
+    for (size_t i = 0; i < sizeof(tables) / sizeof(tables[0]); i++) {
+        if (!ls_ctl_exec(n,
+                         "UPDATE mysql.`%s` SET Grantor = '%s', Timestamp = Timestamp"
+                         " WHERE Grantor = '%s'",
+                         tables[i].name, to != NULL ? to : tables[i].applier,
+                         from != NULL ? from : tables[i].applier)) {
+            ls_ctl_warn("The grantors in mysql.%s may be wrong: %s", tables[i].name, n->error);
+        }
+    }
+    return ls_check_query(n->mysql != NULL, n, err);
+}
+
+/* Around a series of such statements. Rows that had an applier's name before keep that. */
+static enum ls_rc grantors_begin(struct ls_ctl_node *n, struct ls_error *err)
+{
+    return replace(n, NULL, EARLIER, err);
+}
+
+/* After each of them. */
+static enum ls_rc grantors_name(struct ls_ctl_node *n, const struct ls_query_session *invoker,
+                                struct ls_error *err)
+{
+    LS_AUTO char *grantor = ls_ctl_format("%s@%s", invoker->user, invoker->host);
+
+    return replace(n, NULL, invoker->user[0] != '\0' ? grantor : EARLIER, err);
+}
+
+static enum ls_rc grantors_end(struct ls_ctl_node *n, struct ls_error *err)
+{
+    return replace(n, EARLIER, NULL, err);
+}
+
+/* ---- rows outside the data directory ---- */
+
+/* Tables whose rows are not in the data directory, as with FEDERATED. A restore's server has empty
+ * stand-ins for them, so an ALTER TABLE that moves one into a local engine would lose its rows. So
+ * would one in the other direction, unless the cluster has sent the rows to another server. */
+
+struct outside_tables {
+    int64_t all;
+    int64_t unplaced; /* their engine may keep the rows on this machine, as CONNECT can */
+};
+
+#define OUTSIDE " WHERE ENGINE NOT IN (" LS_FEED_LOCAL_ENGINES ")"
+#define REMOTE_ENGINES "'FEDERATED','SPIDER','S3','SPHINX'"
+
+/* Whether it is an ALTER TABLE that may change the table's engine. */
+static bool outside_rows_may_move(const struct ls_statement *st)
+{
+    struct ls_lexer s = st->body;
+
+    return st->verb == LS_VERB_ALTER && st->target == LS_ON_TABLE && ls_lexer_seek(&s, "ENGINE");
+}
+
+/* Counts such tables on n's server. The second query reads every definition, which most servers can
+ * be spared. */
+static enum ls_rc outside_rows_count_tables(struct ls_ctl_node *n, struct outside_tables *count,
+                                            struct ls_error *err)
+{
+    LS_AUTO char *engines =
+        ls_ctl_value(n, "SELECT COUNT(*) FROM information_schema.ENGINES" OUTSIDE);
+
+    LS_TRY(ls_check_query(engines != NULL, n, err));
+    *count = (struct outside_tables){};
+    if (strtoll(engines, NULL, 10) > 0) {
+        LS_AUTO_RESULT MYSQL_RES *result = ls_ctl_query(
+            n, "SELECT ENGINE IN (" REMOTE_ENGINES ") FROM information_schema.TABLES" OUTSIDE);
+
+        LS_TRY(ls_check_query(result != NULL, n, err));
+        for (MYSQL_ROW row; (row = mysql_fetch_row(result)) != NULL; count->all++) {
+            count->unplaced += row[0] == NULL || row[0][0] != '1';
+        }
+    }
+    return LS_OK;
+}
+
+/* ---- the replay ---- */
 
 struct replay {
     struct ls_scratch *server;
@@ -24,7 +221,7 @@ struct replay {
     const struct ls_source *sequel;
     struct ls_history ahead; /* finds the rows of repairs */
     const struct ls_transaction *transaction;
-    bool is_granting; /* between ls_grantors_begin() and its end */
+    bool is_granting; /* between grantors_begin() and its end */
     size_t failed_alike;
 };
 
@@ -89,7 +286,7 @@ static enum ls_rc read_statement(void *ctx, const struct ls_change *c, struct ls
         s->changes_event = ls_scheduled_read(&st, &s->event);
         s->excerpt->size = 0;
         ls_words_add_excerpt(s->excerpt, &sql, EXCERPT_SIZE);
-        s->may_move_rows = ls_outside_rows_may_move(&st);
+        s->may_move_rows = outside_rows_may_move(&st);
     }
     return LS_OK;
 }
@@ -101,7 +298,7 @@ static enum ls_rc set_granting(struct replay *r, bool grants, struct ls_error *e
         return LS_OK;
     }
     r->is_granting = grants;
-    return grants ? ls_grantors_begin(r->node, err) : ls_grantors_end(r->node, err);
+    return grants ? grantors_begin(r->node, err) : grantors_end(r->node, err);
 }
 
 static enum ls_rc execute(struct replay *r, const struct statement *s, struct ls_error *err)
@@ -125,11 +322,11 @@ static enum ls_rc execute_conversion(struct replay *r, const struct statement *s
         "has moved a table's rows into a storage engine that a restore does not write to. That "
         "table would be empty, unless the engine has the rows elsewhere. Without the statement it "
         "keeps them";
-    struct ls_outside_tables before, after;
+    struct outside_tables before, after;
 
-    LS_TRY(ls_outside_rows_count_tables(r->node, &before, err));
+    LS_TRY(outside_rows_count_tables(r->node, &before, err));
     LS_TRY(execute(r, s, err));
-    LS_TRY(ls_outside_rows_count_tables(r->node, &after, err));
+    LS_TRY(outside_rows_count_tables(r->node, &after, err));
     if (after.unplaced > before.unplaced) {
         return ls_ddl_outcomes_doubt(r->rulings, r->transaction, why_not_there, err);
     }
@@ -155,7 +352,7 @@ static enum ls_rc apply_statement(struct replay *r, struct ls_error *err)
     LS_TRY(s.changes_event ? ls_scheduled_begin(&s.event, t->time_s, r->node, err) : LS_OK);
     LS_TRY(s.may_move_rows ? execute_conversion(r, &s, err) : execute(r, &s, err));
     LS_TRY(s.changes_event ? ls_scheduled_end(&s.event, t->time_s, r->node, err) : LS_OK);
-    return s.grants ? ls_grantors_name(r->node, &s.invoker, err) : LS_OK;
+    return s.grants ? grantors_name(r->node, &s.invoker, err) : LS_OK;
 }
 
 static enum ls_rc apply_rows(struct replay *r, struct ls_error *err)
@@ -169,7 +366,7 @@ static enum ls_rc apply_rows(struct replay *r, struct ls_error *err)
         return LS_OK;
     }
     LS_TRY(ls_feeder_drain(feeder, err));
-    return ls_delete_history_complete(r->history, r->node, err);
+    return delete_history_complete(r->history, r->node, err);
 }
 
 enum ls_rc ls_replay(struct ls_history *h, const struct ls_source *sequel,

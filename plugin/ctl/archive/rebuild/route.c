@@ -3,8 +3,8 @@
 
 #include "gcomm/log/identity.h"
 #include "plugin/ctl/archive/history/describe.h"
-#include "plugin/ctl/archive/rebuild/user_variables.h"
-#include "plugin/ctl/archive/store/timelines.h"
+#include "plugin/ctl/archive/rebuild/ddl_outcomes.h"
+#include "plugin/ctl/archive/store/store.h"
 #include "plugin/ctl/cli/moment.h"
 #include "plugin/ctl/cli/output.h"
 

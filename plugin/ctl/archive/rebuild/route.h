@@ -4,7 +4,7 @@
 
 #include "plugin/ctl/archive/history/ancestry.h"
 #include "plugin/ctl/archive/log/changes.h"
-#include "plugin/ctl/archive/log/cluster_settings.h"
+#include "plugin/ctl/archive/log/history.h"
 #include "plugin/ctl/archive/rebuild/ddl_outcomes.h"
 #include "plugin/ctl/archive/store/mirror.h"
 

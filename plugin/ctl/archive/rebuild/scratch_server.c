@@ -2,12 +2,12 @@
 #include "plugin/ctl/archive/rebuild/scratch_server.h"
 
 #include "plugin/ctl/archive/rebuild/event_status.h"
-#include "plugin/ctl/archive/rebuild/own_provider.h"
 #include "plugin/ctl/archive/rebuild/server_settings.h"
 #include "plugin/ctl/cli/interrupt.h"
 #include "plugin/ctl/cli/option_file.h"
 #include "plugin/ctl/cli/output.h"
-#include "plugin/ctl/cli/server_version.h"
+#include "plugin/ctl/cli/server_facts.h"
+#include "plugin/ctl/cli/text.h"
 #include "plugin/ctl/cluster/login.h"
 #include "plugin/ctl/cluster/wait.h"
 #include "plugin/ctl/host/argv.h"
@@ -31,6 +31,44 @@
     2 /* of wsrep_ignore_apply_errors; the other bits hide errors of DDL                           \
        */
 #define ACCOUNT LS_SCRATCH_USER "@localhost"
+
+#define NAME "liblockstep.so"
+
+#define PACKAGED "/usr/lib/lockstep/" NAME
+
+#define BYTES_MAX ((size_t)256 << 20)
+
+static char *beside_program(const char *relative)
+{
+    LS_AUTO char *own = realpath("/proc/self/exe", NULL);
+
+    return own != NULL ? ls_ctl_format("%.*s/%s", (int)(strrchr(own, '/') - own), own, relative)
+                       : ls_ctl_format("%s", "");
+}
+
+/* Finds the provider that belongs to this lockstepctl. An installed one stays where it is, because
+ * AppArmor lets the server map no other. That of a build directory, which the server's user may be
+ * unable to enter, is copied into temp_dir. The last resort is `recorded`. *path is for free(). */
+static enum ls_rc own_provider_find(const char *temp_dir, const char *recorded, char **path,
+                                    struct ls_error *err)
+{
+    LS_AUTO char *built = beside_program(NAME), *bytes = NULL;
+    LS_AUTO char *installed = beside_program("../lib/lockstep/" NAME);
+    const char *const places[] = {installed, PACKAGED, recorded};
+    size_t size;
+
+    if (ls_file_exists(built)) {
+        *path = ls_ctl_format("%s/" NAME, temp_dir);
+        LS_TRY(ls_file_read_small(built, BYTES_MAX, &bytes, &size, err));
+        return ls_file_replace(*path, bytes, size, err);
+    }
+    for (size_t i = 0; i < sizeof(places) / sizeof(places[0]); i++) {
+        if ((*path = realpath(places[i], NULL)) != NULL) {
+            return LS_OK;
+        }
+    }
+    return ls_error_set(err, LS_E_IO, "a restore needs the provider. Install " PACKAGED);
+}
 
 /* The machine's option files are not read: their paths may be those of a running server. For the
  * same reason a statement's DATA DIRECTORY is ignored. */
@@ -183,8 +221,8 @@ static enum ls_rc launch_with_provider(struct ls_scratch *s, struct ls_error *er
     if (patches != NULL) { /* as on this machine's node, unless the user's environment has it */
         setenv(LS_PATCHES_VARIABLE, patches, 0);
     }
-    LS_TRY(ls_own_provider_find(s->dir, ls_ctl_json_get(s->backup->record, "provider"), &provider,
-                                err));
+    LS_TRY(
+        own_provider_find(s->dir, ls_ctl_json_get(s->backup->record, "provider"), &provider, err));
     LS_TRY(ls_folder_give(s->dir, s->datadir, err));
     ls_argv_add_all(&purpose, fixed);
     ls_argv_add(&purpose, "--wsrep-provider=%s", provider);

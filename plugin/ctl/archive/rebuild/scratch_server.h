@@ -6,7 +6,7 @@
 #include "plugin/ctl/archive/rebuild/feeder.h"
 #include "plugin/ctl/archive/store/store.h"
 #include "plugin/ctl/cluster/node.h"
-#include "plugin/ctl/host/temp_server.h"
+#include "plugin/ctl/host/service.h"
 #include "wsrep/base/error.h"
 
 #define LS_SCRATCH_USER "lockstep_restore"

@@ -3,8 +3,24 @@
 #ifndef LS_CTL_ARCHIVE_STORE_MIRROR_H
 #define LS_CTL_ARCHIVE_STORE_MIRROR_H
 
-#include "plugin/ctl/archive/store/segment_cache.h"
+#include "plugin/ctl/archive/store/pieces.h"
 #include "plugin/ctl/archive/store/store.h"
+
+/* The readers of a history are mostly within so many segments. */
+#define LS_SEGMENTS_REFILLED 3
+
+/* Appends these pieces to the log in dir. */
+typedef enum ls_rc ls_segment_fill(void *ctx, const char *dir, const struct ls_pieces *pieces,
+                                   struct ls_error *err);
+
+/* All zero: every segment stays whole. */
+struct ls_segment_cache {
+    char *dir;
+    uint64_t budget;            /* bytes that further whole segments may take */
+    struct ls_pieces *segments; /* by their number less 1; empty for one that stays whole */
+    size_t count;
+    uint64_t refilled[LS_SEGMENTS_REFILLED]; /* numbers, the last used first; 0: none */
+};
 
 struct ls_mirror {
     struct ls_bucket *bucket;

@@ -1,11 +1,12 @@
 /* Stores the stream of mariabackup in a bucket, as one layer of a backup. A full backup has the
  * whole stream, which mbstream can read. An incremental one lacks the unchanged blocks (blocks.h).
- */
+ * It also unpacks such layers. */
 #ifndef LS_CTL_ARCHIVE_STORE_PACK_H
 #define LS_CTL_ARCHIVE_STORE_PACK_H
 
 #include "plugin/ctl/archive/bucket/stream.h"
 #include "plugin/ctl/archive/store/blocks.h"
+#include "plugin/ctl/archive/store/store.h"
 #include "plugin/ctl/archive/store/xbstream.h"
 
 struct ls_pack {
@@ -27,7 +28,7 @@ struct ls_pack {
  * it in any case. */
 enum ls_rc ls_pack_open(struct ls_pack *p, struct ls_backup *b, const struct ls_backup *base,
                         struct ls_error *err);
-/* Reads the source to its end. must_not_wait is as in stream.h, and gets the source's ctx. */
+/* Reads the source to its end. must_not_wait is as in parts.h, and gets the source's ctx. */
 enum ls_rc ls_pack_take(struct ls_pack *p, const struct ls_xb_source *source,
                         bool (*must_not_wait)(void *ctx), struct ls_error *err);
 /* Waits until the store has everything, and adds `layers`, `bytes` and `stored` to the record, and
@@ -35,5 +36,14 @@ enum ls_rc ls_pack_take(struct ls_pack *p, const struct ls_xb_source *source,
 enum ls_rc ls_pack_finish(struct ls_pack *p, struct ls_error *err);
 /* discard: tries to delete what was stored. */
 void ls_pack_close(struct ls_pack *p, bool discard);
+
+/* ---- unpacking ---- */
+
+/* Writes the files of a backup in a bucket, layer over layer. They still need mariabackup's prepare
+ * step. */
+
+/* dir must exist. With NULL it only reads and checks every object. LS_E_CORRUPT names the damaged
+ * object or file. */
+enum ls_rc ls_unpack(const struct ls_backup *b, const char *dir, struct ls_error *err);
 
 #endif

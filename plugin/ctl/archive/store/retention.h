@@ -4,7 +4,6 @@
 
 #include "plugin/ctl/archive/store/pieces.h"
 #include "plugin/ctl/archive/store/store.h"
-#include "plugin/ctl/archive/store/timelines.h"
 
 struct ls_retention {
     int64_t keep;    /* this many of the newest backups; -1: 2, or 1 with keep_s */

@@ -2,33 +2,237 @@
  *
  * It keeps no record of its progress. The option file, the running server's options and the
  * certificate each show whether their step is done, so a repeated command goes on from there. */
+#include "gcomm/options/cluster_url.h"
+#include "plugin/ctl/cli/option_file.h"
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/cluster/admin_login.h"
 #include "plugin/ctl/cluster/cluster.h"
 #include "plugin/ctl/cluster/members.h"
+#include "plugin/ctl/cluster/node.h"
 #include "plugin/ctl/cluster/restart_turn.h"
 #include "plugin/ctl/cluster/wait.h"
 #include "plugin/ctl/cmd/adopt/arbitrator.h"
-#include "plugin/ctl/cmd/adopt/option_file.h"
+#include "plugin/ctl/host/machine.h"
 #include "plugin/ctl/host/node_options.h"
+#include "plugin/ctl/host/option_edits.h"
 #include "plugin/ctl/host/option_effect.h"
 #include "plugin/ctl/host/restart.h"
 #include "plugin/ctl/host/server.h"
 #include "plugin/ctl/host/service.h"
 #include "plugin/ctl/host/tls_adoption.h"
 #include "plugin/ctl/host/tls_files.h"
-#include "plugin/ctl/host/tls_new_ca.h"
 #include "plugin/ctl/host/tls_renewal.h"
-#include "plugin/ctl/host/tls_use.h"
+#include "plugin/ctl/host/tls_trust.h"
 #include "plugin/ctl/os/host.h"
 #include "wsrep/base/alloc.h"
 #include "wsrep/base/text.h"
+#include "wsrep/os/file.h"
 
+#include <stdlib.h>
 #include <string.h>
 
 #define KEY_FILE LS_SETUP_NODE_TLS_DIR "/" LS_TLS_KEY
 #define POLL_US 200000
 #define SETTLE_US 60000000
+
+/* ---- the node's option file ---- */
+
+/* The option file of a node that `adopt` takes over. It has the node's names, TLS, the status
+ * plugin and the health endpoint. All other settings stay in the operator's files. */
+
+struct adopt_file {
+    char *text;
+    struct ls_option_edits overrides; /* lines that the server reads later, to be commented out */
+};
+
+/* A function that returns an exit code has printed why it is not LS_CTL_OK. */
+
+/* Donor and joiner must agree on these, and an invited node has the defaults. */
+static const char *const script_defaults[][2] = {
+    {"ssl-mode", "DISABLED"}, {"encrypt", "0"},          {"compressor", ""},
+    {"decompressor", ""},     {"streamfmt", "mbstream"}, {"transferfmt", "socat"}};
+#define SCRIPT_SETTINGS (sizeof(script_defaults) / sizeof(script_defaults[0]))
+
+/* The node's SST method can travel over the replication port, and so can stay. */
+static bool keeps_sst_method(const struct ls_ctl_node *n)
+{
+    const char *method = ls_ctl_variable(n, "wsrep_sst_method");
+
+    return strcmp(method, "mariabackup") == 0 || strcmp(method, "rsync") == 0 ||
+           strcmp(method, "rsync_wan") == 0;
+}
+
+static void note_script_setting(const struct ls_ctl_setting *s, void *ctx)
+{
+    bool *differs = ctx;
+
+    for (size_t i = 0; i < SCRIPT_SETTINGS && ls_ctl_group_is(s->group, "sst"); i++) {
+        if (strcmp(s->name, script_defaults[i][0]) == 0) {
+            differs[i] = strcmp(s->value != NULL ? s->value : "", script_defaults[i][1]) != 0;
+        }
+    }
+}
+
+/* The first is not the scripts' own default. */
+static void add_script_group(struct ls_ctl_buf *b)
+{
+    bool differs[SCRIPT_SETTINGS] = {};
+
+    (void)ls_ctl_option_files_read(note_script_setting, differs, NULL);
+    differs[0] = true;
+    ls_ctl_buf_add(b, LS_SETUP_SCRIPT_GROUP);
+    for (size_t i = 0; i < SCRIPT_SETTINGS; i++) {
+        if (differs[i]) {
+            ls_setup_settings_add(b, script_defaults[i][0], script_defaults[i][1]);
+        }
+    }
+    ls_setup_secrecy_add_sockopt(b);
+}
+
+/* An empty list would bootstrap at each start. For free(). */
+static char *cluster_address(const struct ls_ctl_node *n)
+{
+    char *text = ls_ctl_server_setting("wsrep-cluster-address");
+    LS_AUTO struct ls_cluster_url *url = ls_alloc(sizeof(*url));
+    LS_AUTO_BUF struct ls_ctl_buf peers = {};
+
+    if (text == NULL || ls_cluster_url_parse(text, url, NULL) != LS_OK || url->count == 0) {
+        ls_setup_peers_add_members(&peers, n);
+        free(text);
+        text = ls_ctl_format("gcomm://%s", ls_ctl_buf_text(&peers));
+    }
+    return text;
+}
+
+static bool has_endpoint(const struct ls_ctl_node *n)
+{
+    return ls_ctl_json_number(n->variables, "lockstep_health_port", 0) > 0 ||
+           ls_host_find_process("lockstep-health", NULL) != 0;
+}
+
+static char *compose_text(const struct ls_ctl_node *n, const struct ls_setup_member *m,
+                          const char *tls_options)
+{
+    LS_AUTO char *address = cluster_address(n);
+    struct ls_ctl_buf b = {};
+
+    ls_setup_settings_add_heading(&b);
+    add_script_group(&b);
+    ls_ctl_buf_add(&b, "\n[mysqld]\n");
+    ls_setup_settings_add_cluster(&b, m, address, ls_ctl_variable(n, "wsrep_provider"),
+                                  tls_options);
+    if (!keeps_sst_method(n)) {
+        ls_setup_settings_add_sst(&b, m);
+    }
+    ls_setup_secrecy_add_receiver(&b);
+    if (strstr(tls_options, LS_ADOPT_PASSWORD) == NULL) { /* the server could not open the key */
+        ls_setup_secrecy_add_certificate(&b);
+    }
+    ls_setup_settings_add_access(&b, m, !n->has_plugin);
+    return b.text;
+}
+
+/* MariaDB 11 has a variable for each provider option. */
+static void note_tls_variable(const struct ls_ctl_setting *s, void *ctx)
+{
+    static const char prefix[] = "wsrep-provider-socket-ssl";
+
+    if (ls_ctl_is_server_group(s->group) && strncmp(s->name, prefix, strlen(prefix)) == 0) {
+        ls_option_edits_set(ctx, s, NULL);
+    }
+}
+
+/* A line that loads plugins may load that of the encryption keys, so it is left to the operator. */
+static enum ls_ctl_exit find_overrides(struct adopt_file *f)
+{
+    json_auto_t *lines = json_array();
+    enum ls_ctl_exit code = ls_setup_effect_find_overrides(f->text, lines);
+
+    ls_option_edits_free(&f->overrides);
+    f->overrides.command = "adopt";
+    LS_EACH_JSON (line, lines) {
+        struct ls_ctl_setting s = {.path = ls_ctl_json_get(line, "path"),
+                                   .line = (int)ls_ctl_json_number(line, "line", 0),
+                                   .name = ls_ctl_json_get(line, "name")};
+
+        if (code == LS_CTL_OK && strcmp(s.name, "plugin-load") == 0) {
+            code = ls_setup_effect_refuse(line);
+        }
+        ls_option_edits_set(&f->overrides, &s, NULL);
+    }
+    (void)ls_ctl_option_files_read(note_tls_variable, &f->overrides, NULL);
+    return code;
+}
+
+/* Composes the file for the running node, chooses its name, and proves that it takes effect.
+ * tls_options: see ls_adopt_tls_options(). */
+static enum ls_ctl_exit compose_file(struct adopt_file *f, const struct ls_ctl_node *n,
+                                     const struct ls_setup_member *m, const char *tls_options)
+{
+    if (has_endpoint(n)) {
+        ls_setup_options.health_port = 0;
+    }
+    enum ls_ctl_exit code = ls_local_server_check_health_ports();
+    if (code != LS_CTL_OK) {
+        return code;
+    }
+    f->text = compose_text(n, m, tls_options);
+    json_auto_t *lines = json_array();
+    code = ls_setup_effect_find_overrides(f->text, lines);
+    if (json_array_size(lines) > 0) {
+        ls_setup_place_last();
+    }
+    return code != LS_CTL_OK ? code : find_overrides(f);
+}
+
+/* The same for the file that an interrupted command has written. */
+static enum ls_ctl_exit reread_file(struct adopt_file *f)
+{
+    struct ls_error err;
+
+    f->text = ls_ctl_tls_read(NULL, ls_setup_settings_path(), &err);
+    return f->text != NULL ? find_overrides(f) : ls_ctl_fail(LS_CTL_FAILED, "%s", err.text);
+}
+
+static void show_file_plan(const struct adopt_file *f, const struct ls_ctl_node *n)
+{
+    if (!ls_file_exists(ls_setup_settings_path())) {
+        ls_ctl_say(LS_CTL_PLAIN, "  - Write %s, the place for wsrep_provider_options from then on",
+                   ls_setup_settings_path());
+        ls_setup_show_file(f->text);
+    }
+    for (size_t i = 0; i < f->overrides.count; i++) {
+        const struct ls_option_edit *e = &f->overrides.items[i];
+
+        ls_ctl_say(LS_CTL_PLAIN, "  - Comment out %s in %s, line %d", e->name, e->path, e->line);
+    }
+    if (!keeps_sst_method(n)) {
+        ls_ctl_say(LS_CTL_WARN,
+                   "  - Replace the SST method %s, which TLS does not cover, with mariabackup",
+                   ls_ctl_variable(n, "wsrep_sst_method"));
+    }
+    ls_ctl_say(LS_CTL_PLAIN,
+               "  - Leave encryption and compression of an SST to the replication port");
+    ls_local_server_show_exposure(f->text);
+}
+
+/* The file comes first: it has all that the overriding lines said. */
+static enum ls_rc write_file(const struct adopt_file *f, struct ls_error *err)
+{
+    const char *path = ls_setup_settings_path();
+
+    LS_TRY(ls_file_exists(path) ? LS_OK : ls_host_put_file(path, 0644, NULL, f->text, err));
+    return ls_option_edits_apply(&f->overrides, err);
+}
+
+static void free_file(struct adopt_file *f)
+{
+    ls_option_edits_free(&f->overrides);
+    free(f->text);
+    f->text = NULL;
+}
+
+/* ---- the command ---- */
 
 static bool force;
 
@@ -47,7 +251,7 @@ struct adoption {
     struct ls_setup_member member;
     struct ls_tls_trust trust;
     struct ls_adopt_tls tls;
-    struct ls_adopt_file file;
+    struct adopt_file file;
     bool changed;
 };
 
@@ -127,7 +331,7 @@ static enum ls_ctl_exit describe(const struct ls_ctl_node *n, struct ls_setup_me
                            "The node announces no address, and nothing was changed. "
                            "Set wsrep_node_address, and restart it");
     }
-    if (ls_adopt_keeps_sst_method(n)) {
+    if (keeps_sst_method(n)) {
         ls_text_copy(m->sst_method, sizeof(m->sst_method), ls_ctl_variable(n, "wsrep_sst_method"));
     }
     return ls_local_server_check_sst(ls_setup_sst_method(m));
@@ -156,7 +360,7 @@ static enum ls_ctl_exit prepare(struct adoption *a)
     }
     bool alone = ls_ctl_status_number(n, "wsrep_cluster_size", 0) == 1 && a->trust.missing == 0;
     LS_AUTO char *tls_options = ls_adopt_tls_options(&a->tls, alone);
-    return ls_adopt_file_compose(&a->file, n, &a->member, tls_options);
+    return compose_file(&a->file, n, &a->member, tls_options);
 }
 
 /* ---- the steps ---- */
@@ -185,7 +389,7 @@ static enum ls_rc create_accounts(struct adoption *a, struct ls_error *err)
 
 static enum ls_rc write_option_file(void *ctx, struct ls_error *err)
 {
-    return ls_adopt_file_write(&((struct adoption *)ctx)->file, err);
+    return write_file(&((struct adoption *)ctx)->file, err);
 }
 
 static enum ls_ctl_exit restart(struct adoption *a, bool writes)
@@ -226,7 +430,7 @@ static enum ls_ctl_exit begin(struct adoption *a)
     ls_ctl_say(LS_CTL_PLAIN,
                "  - Create the admin login, " LS_CTL_ADMIN_USER ", unless the cluster has it");
     ls_adopt_tls_show_before(&a->tls, LS_SETUP_NODE_TLS_DIR);
-    ls_adopt_file_show_plan(&a->file, a->n);
+    show_file_plan(&a->file, a->n);
     ls_ctl_say(LS_CTL_PLAIN, "  - Drain the node and restart it, in its turn");
     ls_adopt_tls_show_after(&a->tls);
     if (!go_ahead(a, &code)) {
@@ -270,13 +474,13 @@ static enum ls_ctl_exit resume(struct adoption *a)
     if (restarted && !ls_restart_is_unfinished(a->n)) {
         return check_member(a);
     }
-    code = restarted ? code : ls_adopt_file_reread(&a->file);
+    code = restarted ? code : reread_file(&a->file);
     if (code != LS_CTL_OK) {
         return code;
     }
     ls_ctl_say(LS_CTL_BOLD, "Finishing the adoption of %s:", a->member.name);
     if (a->n->mysql != NULL && !restarted) {
-        ls_adopt_file_show_plan(&a->file, a->n);
+        show_file_plan(&a->file, a->n);
     }
     ls_ctl_say(LS_CTL_PLAIN, "  - Finish its restart");
     a->changed = true;
@@ -411,7 +615,7 @@ static enum ls_ctl_exit adopt_node(const struct ls_setup_settings *s)
     if (code == LS_CTL_OK) {
         ls_setup_print_result(&a->member, ls_setup_settings_path(), a->changed);
     }
-    ls_adopt_file_free(&a->file);
+    free_file(&a->file);
     ls_adopt_tls_free(&a->tls);
     ls_ctl_node_free(a->n);
     return code;

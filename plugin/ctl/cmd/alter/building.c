@@ -3,7 +3,7 @@
 
 #include "plugin/ctl/cli/interrupt.h"
 #include "plugin/ctl/cli/output.h"
-#include "plugin/ctl/cluster/builds.h"
+#include "plugin/ctl/cluster/reports.h"
 #include "plugin/ctl/cmd/alter/table.h"
 #include "wsrep/os/clock.h"
 #include "wsrep/os/thread.h"

@@ -10,7 +10,6 @@
 #include "plugin/ctl/archive/history/source.h"
 #include "plugin/ctl/archive/store/policy.h"
 #include "plugin/ctl/archive/store/store.h"
-#include "plugin/ctl/archive/store/timelines.h"
 #include "plugin/ctl/cli/interrupt.h"
 #include "plugin/ctl/cli/moment.h"
 #include "plugin/ctl/cli/output.h"

@@ -9,7 +9,7 @@
 #include "plugin/ctl/archive/store/catalog.h"
 #include "plugin/ctl/archive/store/piece_index.h"
 #include "plugin/ctl/archive/store/policy.h"
-#include "plugin/ctl/archive/store/timelines.h"
+#include "plugin/ctl/archive/store/store.h"
 #include "plugin/ctl/cli/interrupt.h"
 #include "plugin/ctl/cli/moment.h"
 #include "plugin/ctl/cli/output.h"

@@ -3,7 +3,7 @@
 #define LS_CTL_CMD_ARCHIVE_BUCKET_ARCHIVER_H
 
 #include "plugin/ctl/archive/history/source.h"
-#include "plugin/ctl/archive/store/timelines.h"
+#include "plugin/ctl/archive/store/store.h"
 
 /* name tells the archivers apart. */
 enum ls_ctl_exit ls_bucket_archiver_run(const char *url, struct ls_source *source, const char *host,

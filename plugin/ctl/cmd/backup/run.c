@@ -13,7 +13,6 @@
 #include "plugin/ctl/cluster/jobs.h"
 #include "plugin/ctl/cluster/login.h"
 #include "plugin/ctl/cluster/members.h"
-#include "plugin/ctl/cluster/trials.h"
 #include "plugin/ctl/cmd/backup/backup.h"
 #include "plugin/ctl/cmd/backup/turn.h"
 #include "plugin/problems/backup.h"

@@ -14,7 +14,6 @@
 #include "plugin/ctl/cmd/backup/backup.h"
 #include "plugin/ctl/cmd/backup/turn.h"
 #include "plugin/ctl/host/option_edits.h"
-#include "plugin/ctl/host/option_place.h"
 #include "plugin/ctl/host/service.h"
 #include "plugin/ctl/os/admin.h"
 #include "plugin/ctl/os/folder.h"

@@ -1,7 +1,7 @@
 /* lockstepctl backup test: restores to the cluster's present seqno, and compares the two. */
 #include "plugin/ctl/archive/health/job_status.h"
 #include "plugin/ctl/archive/rebuild/rebuild.h"
-#include "plugin/ctl/archive/store/timelines.h"
+#include "plugin/ctl/archive/store/store.h"
 #include "plugin/ctl/cli/interrupt.h"
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/cluster/privileges.h"

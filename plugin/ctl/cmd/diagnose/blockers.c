@@ -1,7 +1,7 @@
 /* Makes one graph of the waits for row locks and metadata locks, because a chain can have both. */
 #include "plugin/ctl/cmd/diagnose/blockers.h"
 
-#include "plugin/ctl/cluster/sessions.h"
+#include "plugin/ctl/cluster/clients.h"
 #include "plugin/ctl/cmd/diagnose/gather.h"
 #include "plugin/sql/lexer.h"
 #include "plugin/sql/literals.h"

@@ -2,23 +2,286 @@
 #include "plugin/ctl/cmd/diagnose/report.h"
 
 #include "gcomm/options/option_table.h"
+#include "plugin/ctl/cli/option_file.h"
 #include "plugin/ctl/cli/output.h"
+#include "plugin/ctl/cli/server_facts.h"
+#include "plugin/ctl/cli/text.h"
+#include "plugin/ctl/cluster/facts.h"
 #include "plugin/ctl/cmd/diagnose/gather.h"
-#include "plugin/ctl/cmd/diagnose/logs.h"
-#include "plugin/ctl/cmd/diagnose/tarball.h"
+#include "plugin/ctl/cmd/diagnose/log_filter.h"
+#include "plugin/ctl/host/service.h"
+#include "plugin/ctl/os/child.h"
+#include "plugin/ctl/os/folder.h"
+#include "plugin/ctl/os/host.h"
+#include "plugin/ctl/os/terminal.h"
 #include "plugin/problems/public.h"
 #include "wsrep/base/alloc.h"
+#include "wsrep/base/assert.h"
 #include "wsrep/base/text.h"
 #include "wsrep/os/clock.h"
 
 #include <ctype.h>
 #include <stdio.h>
 #include <string.h>
+#include <zlib.h>
 
 #define TOP "lockstep-report/"
 #define TYPED                                                                                      \
     "SELECT LOWER(VARIABLE_NAME) AS name FROM information_schema.SYSTEM_VARIABLES "                \
     "WHERE VARIABLE_TYPE REGEXP '^((BIG)?INT( UNSIGNED)?|DOUBLE|BOOLEAN|ENUM|SET|FLAGSET)$'"
+
+/* ---- the logs ---- */
+
+/* The logs of a bug report, after log_filter.h. */
+
+#define TAIL_BYTES ((size_t)256 << 10)
+#define JOURNAL_MS 10000
+#define ERRNO_MAX 133
+
+/* A running server's value, or else that of the option files; NULL if it is empty. For free(). */
+static char *setting_of(const struct ls_ctl_node *n, const char *variable, const char *option)
+{
+    char *value = n->variables != NULL ? ls_strdup(ls_ctl_variable(n, variable))
+                                       : ls_ctl_server_setting(option);
+
+    if (value != NULL && value[0] == '\0') {
+        free(value);
+        return NULL;
+    }
+    return value;
+}
+
+static bool learn_program(struct ls_log_filter *f, const char *path, bool is_own)
+{
+    LS_AUTO_FD int fd = -1;
+    const uint8_t *bytes = NULL;
+    uint64_t size = 0;
+
+    if (path == NULL || ls_file_refuse_pipe(path, NULL) != LS_OK ||
+        ls_file_open(path, LS_FILE_READ, &fd, NULL) != LS_OK ||
+        ls_file_size(fd, &size, path, NULL) != LS_OK || size < sizeof("\177ELF") ||
+        ls_file_map(fd, size, &bytes, path, NULL) != LS_OK) {
+        return false;
+    }
+    const bool is_program = memcmp(bytes, "\177ELF", strlen("\177ELF")) == 0;
+    if (is_program) {
+        ls_log_filter_learn(f, (const char *)bytes, size, is_own);
+    }
+    ls_file_unmap(bytes, size);
+    return is_program;
+}
+
+static void add_names(struct ls_log_filter *f, const struct ls_ctl_node *n)
+{
+    static const char *const variables[] = {"wsrep_cluster_name", "wsrep_cluster_address",
+                                            "wsrep_sst_method", "datadir", "version"};
+    LS_AUTO_MEMBERS members = ls_ctl_expected(n);
+
+    ls_log_filter_add_name(f, n->name);
+    ls_log_filter_add_name(f, ls_ctl_status(n, "wsrep_cluster_state_uuid"));
+    for (size_t i = 0; i < sizeof(variables) / sizeof(variables[0]); i++) {
+        ls_log_filter_add_name(f, ls_ctl_variable(n, variables[i]));
+    }
+    LS_EACH_MEMBER (m, &members) {
+        ls_log_filter_add_name(f, m->name);
+        ls_log_filter_add_name(f, m->uuid);
+        ls_log_filter_add_name(f, m->site);
+        ls_log_filter_add_name(f, m->address);
+        ls_log_filter_add_name(f, m->group_address);
+    }
+}
+
+/* Returns a filter that knows the provider and the server of this machine, and the cluster's nodes.
+ * Warns if it lacks the provider. */
+static struct ls_log_filter *report_logs_filter(const struct ls_ctl_cluster *c)
+{
+    struct ls_log_filter *f = ls_log_filter_new();
+    LS_AUTO char *provider = setting_of(c->nodes[0], "wsrep_provider", "wsrep-provider");
+    LS_AUTO char *server = ls_host_find_program("mariadbd");
+
+    if (!learn_program(f, provider, true)) {
+        ls_ctl_warn("The report has only the times of log messages, because this machine lacks the "
+                    "provider. Run this command on a node's machine");
+    }
+    (void)learn_program(f, server, false);
+    for (int i = 1; i <= ERRNO_MAX; i++) {
+        ls_log_filter_add_name(f, strerror(i));
+    }
+    LS_EACH_NODE (n, c) {
+        add_names(f, n);
+    }
+    return f;
+}
+
+/* Adds the provider's latest lines from a node's answer (gather.h). */
+static void report_logs_of_provider(const struct ls_log_filter *f, const json_t *answer,
+                                    struct ls_ctl_buf *out)
+{
+    char clock[LS_TERMINAL_TIME_SIZE];
+
+    LS_EACH_JSON (line, json_object_get(answer, "log")) {
+        const int64_t time_ms = ls_ctl_json_number(line, "time_ms", 0);
+
+        ls_ctl_buf_add(out, "%s.%03d [%s] ", ls_terminal_time(time_ms, clock),
+                       (int)(time_ms % 1000), ls_ctl_json_get(line, "level"));
+        ls_log_filter_message(f, ls_ctl_json_get(line, "text"), out);
+        ls_ctl_buf_add(out, "\n");
+    }
+}
+
+static enum ls_rc read_tail(const char *path, struct ls_ctl_buf *text, struct ls_error *err)
+{
+    LS_AUTO char *bytes = ls_alloc_raw(TAIL_BYTES);
+    LS_AUTO_FD int fd = -1;
+    uint64_t size;
+    size_t got;
+
+    LS_TRY(ls_file_refuse_pipe(path, err));
+    LS_TRY(ls_file_open(path, LS_FILE_READ, &fd, err));
+    LS_TRY(ls_file_size(fd, &size, path, err));
+    LS_TRY(ls_file_read_at(fd, bytes, TAIL_BYTES, size > TAIL_BYTES ? size - TAIL_BYTES : 0, &got,
+                           path, err));
+    ls_ctl_buf_bytes(text, bytes, got);
+    return LS_OK;
+}
+
+static enum ls_rc read_journal(struct ls_ctl_buf *text, struct ls_error *err)
+{
+    const char *argv[] = {"journalctl", "--unit=mariadb", "--lines=2000", "--output=cat", NULL};
+    const struct ls_child_plan plan = {.argv = argv, .output = "/dev/null"};
+    LS_AUTO_FD int fd = -1;
+    char bytes[4096];
+    enum ls_rc rc;
+    size_t got;
+    int pid;
+
+    LS_TRY(ls_child_start_piped(&plan, &pid, &fd, err));
+    while ((rc = ls_child_read(fd, bytes, sizeof(bytes), JOURNAL_MS, &got, err)) == LS_OK &&
+           got > 0) {
+        ls_ctl_buf_bytes(text, bytes, got);
+    }
+    ls_child_kill(pid);
+    return rc != LS_OK || text->size > 0
+               ? rc
+               : ls_error_set(err, LS_E_NOTFOUND, "it is neither in a file nor in the journal");
+}
+
+static enum ls_rc read_log(const struct ls_ctl_node *n, struct ls_ctl_buf *text,
+                           struct ls_error *err)
+{
+    LS_AUTO char *file = setting_of(n, "log_error", "log-error");
+    LS_AUTO char *unsupervised = ls_setup_log_file("mariadb");
+
+    if (file == NULL) {
+        return ls_file_exists(unsupervised) ? read_tail(unsupervised, text, err)
+                                            : read_journal(text, err);
+    }
+    LS_AUTO char *dir = n->variables != NULL ? ls_strdup(ls_ctl_variable(n, "datadir"))
+                                             : ls_server_likely_datadir();
+    LS_AUTO char *path = file[0] == '/' ? ls_strdup(file) : ls_ctl_format("%s/%s", dir, file);
+    return read_tail(path, text, err);
+}
+
+/* Adds the end of the error log of a node on this machine, which may be stopped. */
+static enum ls_rc report_logs_of_server(const struct ls_log_filter *f, const struct ls_ctl_node *n,
+                                        struct ls_ctl_buf *out, struct ls_error *err)
+{
+    LS_AUTO_BUF struct ls_ctl_buf text = {};
+
+    LS_TRY(read_log(n, &text, err));
+    for (size_t i = 0; i < text.size; i++) {
+        text.text[i] = (char)(text.text[i] == '\0' ? ' ' : text.text[i]);
+    }
+    if (text.size > 0) {
+        ls_log_filter_lines(f, text.text, out);
+    }
+    return LS_OK;
+}
+
+/* ---- the tar format ---- */
+
+/* Builds a compressed tar archive of small text files in memory. The format is POSIX ustar, in
+ * gzip. */
+
+#define BLOCK ((size_t)512)
+#define GZIP_BITS (MAX_WBITS + 16)
+
+struct header {
+    char name[100], mode[8], user[8], group[8], size[12], time[12], sum[8], type, link[100];
+    char magic[6], version[2], rest[247];
+};
+static_assert(sizeof(struct header) == BLOCK, "a header is one block");
+
+static const char zeros[2 * BLOCK];
+
+/* The name has fewer than 100 bytes. */
+static void tarball_add(struct ls_ctl_buf *tar, const char *name, const char *text)
+{
+    struct header h = {.mode = "0000600",
+                       .user = "0000000",
+                       .group = "0000000",
+                       .type = '0',
+                       .magic = "ustar",
+                       .version = {'0', '0'}};
+    const size_t size = strlen(text);
+    unsigned sum = 0;
+
+    LS_ASSERT(strlen(name) < sizeof(h.name));
+    memcpy(h.name, name, strlen(name));
+    snprintf(h.size, sizeof(h.size), "%011o", (unsigned)size);
+    snprintf(h.time, sizeof(h.time), "%011o", (unsigned)(ls_clock_wall_ms() / 1000));
+    memset(h.sum, ' ', sizeof(h.sum));
+    for (size_t i = 0; i < sizeof(h); i++) {
+        sum += ((const unsigned char *)&h)[i];
+    }
+    snprintf(h.sum, sizeof(h.sum), "%06o", sum & 0777777);
+    ls_ctl_buf_bytes(tar, &h, sizeof(h));
+    ls_ctl_buf_bytes(tar, text, size);
+    ls_ctl_buf_bytes(tar, zeros, (BLOCK - size % BLOCK) % BLOCK);
+}
+
+/* Returns the bytes for free(), or NULL. */
+static unsigned char *compress_all(const struct ls_ctl_buf *tar, size_t *size)
+{
+    z_stream z = {.next_in = (unsigned char *)tar->text, .avail_in = (unsigned)tar->size};
+
+    if (deflateInit2(&z, Z_DEFAULT_COMPRESSION, Z_DEFLATED, GZIP_BITS, MAX_MEM_LEVEL,
+                     Z_DEFAULT_STRATEGY) != Z_OK) {
+        return NULL;
+    }
+    z.avail_out = (unsigned)deflateBound(&z, tar->size);
+    unsigned char *bytes = z.next_out = ls_alloc_raw(z.avail_out);
+    if (deflate(&z, Z_FINISH) != Z_STREAM_END) {
+        free(bytes);
+        bytes = NULL;
+    }
+    *size = z.total_out;
+    deflateEnd(&z);
+    return bytes;
+}
+
+/* Ends the archive, and writes it to a new file that only its owner can read. A failure leaves no
+ * file behind. */
+static enum ls_rc tarball_write(struct ls_ctl_buf *tar, const char *path, struct ls_error *err)
+{
+    LS_AUTO_FD int fd = -1;
+    size_t size = 0;
+
+    ls_ctl_buf_bytes(tar, zeros, sizeof(zeros));
+    LS_AUTO unsigned char *bytes = compress_all(tar, &size);
+    if (bytes == NULL) {
+        return ls_error_set(err, LS_E_IO, "it cannot be compressed");
+    }
+    LS_TRY(ls_folder_create_file(path, &fd, err));
+    enum ls_rc rc = ls_file_write_at(fd, bytes, size, 0, path, err);
+    rc = rc == LS_OK ? ls_file_sync_data(fd, path, err) : rc;
+    if (rc != LS_OK) {
+        (void)ls_file_unlink(path, NULL);
+    }
+    return rc;
+}
+
+/* ---- the archive ---- */
 
 /* The settings that are text, and hold no secret. Each list has a blank at both ends. */
 static const char safe_variables[] =
@@ -145,11 +408,29 @@ static void read_parts(struct ls_ctl_node *n, size_t index, void *all)
 
 /* ---- the archive ---- */
 
+/* The settings that are text, and hold no secret. Each list has a blank at both ends. */
+static const char safe_variables[] =
+    " basedir bind_address character_set_server collation_server datadir default_storage_engine "
+    "enforce_storage_engine hostname innodb_data_file_path innodb_log_group_home_dir "
+    "log_bin_basename "
+    "log_error plugin_dir socket ssl_ca ssl_cert system_time_zone time_zone tmpdir version "
+    "version_comment version_compile_machine version_source_revision version_ssl_library "
+    "wsrep_cluster_address wsrep_cluster_name wsrep_data_home_dir wsrep_node_address "
+    "wsrep_node_incoming_address wsrep_node_name wsrep_provider wsrep_sst_donor wsrep_sst_method "
+    "wsrep_sst_receive_address ";
+static const char safe_options[] =
+    " base_dir base_host gcache.dir gmcast.listen_addr node.site socket.ssl_ca socket.ssl_cert "
+    "socket.ssl_cipher ";
+static const char conflict_fields[] =
+    " id time_ms kind table index loser_node loser_connection loser_seqno loser_account "
+    "loser_statement winner_node winner_connection winner_seqno winner_ddl winner_account "
+    "winner_statement ";
+
 static void add_file(struct ls_ctl_buf *tar, const char *folder, const char *name, const char *text)
 {
     LS_AUTO char *path = ls_ctl_format(TOP "%s%s", folder, name);
 
-    ls_tarball_add(tar, path, text);
+    tarball_add(tar, path, text);
 }
 
 static void add_json(struct ls_ctl_buf *tar, const char *folder, const char *name,
@@ -178,7 +459,7 @@ static void add_logs(struct ls_ctl_buf *tar, const char *folder, const struct ls
     LS_AUTO_BUF struct ls_ctl_buf own = {}, server = {};
     struct ls_error err;
 
-    ls_report_logs_of_provider(filter, answer, &own);
+    report_logs_of_provider(filter, answer, &own);
     if (own.size > 0) {
         add_file(tar, folder, "lockstep.log", own.text);
     } else if (n->mysql != NULL) {
@@ -189,7 +470,7 @@ static void add_logs(struct ls_ctl_buf *tar, const char *folder, const struct ls
     if (!ls_ctl_is_local(n)) {
         return;
     }
-    if (ls_report_logs_of_server(filter, n, &server, &err) == LS_OK) {
+    if (report_logs_of_server(filter, n, &server, &err) == LS_OK) {
         add_file(tar, folder, "error.log", ls_ctl_buf_text(&server));
     } else {
         ls_ctl_warn("The report lacks the error log of %s: %s", n->name, err.text);
@@ -212,7 +493,7 @@ static json_t *summary_of(const json_t *diagnosis)
 enum ls_rc ls_report_write(const char *path, struct ls_ctl_cluster *c, const json_t *answers,
                            const json_t *diagnosis, struct ls_error *err)
 {
-    LS_AUTO_BY(ls_log_filter_free) struct ls_log_filter *filter = ls_report_logs_filter(c);
+    LS_AUTO_BY(ls_log_filter_free) struct ls_log_filter *filter = report_logs_filter(c);
     json_auto_t *summary = summary_of(diagnosis), *all = json_array(), *is_typed = read_typed(c);
     LS_AUTO_BUF struct ls_ctl_buf tar = {};
 
@@ -239,5 +520,5 @@ enum ls_rc ls_report_write(const char *path, struct ls_ctl_cluster *c, const jso
         }
         add_logs(&tar, folder, filter, n, json_array_get(answers, n_index));
     }
-    return ls_tarball_write(&tar, path, err);
+    return tarball_write(&tar, path, err);
 }

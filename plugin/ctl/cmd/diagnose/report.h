@@ -1,4 +1,5 @@
-/* Writes the archive for a bug report. docs/operating/troubleshooting.md lists its files. */
+/* Writes the archive for a bug report. docs/operating/troubleshooting.md lists its files. It
+ * gathers the logs for it, and packs the files. */
 #ifndef LS_CTL_CMD_DIAGNOSE_REPORT_H
 #define LS_CTL_CMD_DIAGNOSE_REPORT_H
 

@@ -7,16 +7,10 @@
 extern const struct ls_doctor_check ls_doctor_nodes_checks[], ls_doctor_safety_checks[],
     ls_doctor_security_checks[], ls_doctor_speed_checks[], ls_doctor_transparent_checks[];
 
-/* Runs the check server-features, which nodes.c lists. */
-void ls_doctor_check_server(struct ls_doctor *d, const struct ls_ctl_node *n);
-
 /* Runs the check differences, which nodes.c lists. */
 void ls_doctor_check_differences(struct ls_doctor *d);
 /* Adds to the node's status what that check needs. */
 void ls_doctor_read_chosen_variables(struct ls_ctl_node *n);
-
-/* Runs the check sst-tables, which safety.c lists. */
-void ls_doctor_check_outside_tables(struct ls_doctor *d);
 
 /* The longest round trip from the node to another member, in ms; negative if it is unknown. For a
  * node without member rows it is the mean time until a write-set is ordered. */

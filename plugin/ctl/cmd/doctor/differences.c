@@ -3,7 +3,6 @@
 
 #include "gcomm/options/option_table.h"
 #include "plugin/ctl/cluster/members.h"
-#include "plugin/ctl/cluster/overridden_lines.h"
 #include "plugin/ctl/cluster/shared_settings.h"
 #include "plugin/settings/rules.h"
 #include "plugin/settings/table.h"

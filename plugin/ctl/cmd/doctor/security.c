@@ -3,7 +3,7 @@
 
 #include "plugin/ctl/cli/option_file.h"
 #include "plugin/ctl/host/supervisor.h"
-#include "plugin/ctl/host/tls_use.h"
+#include "plugin/ctl/host/tls_trust.h"
 #include "sst/transport/script.h"
 
 #include <string.h>

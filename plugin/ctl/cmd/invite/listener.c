@@ -2,15 +2,18 @@
  * invitation gets one word, and reaches neither the server nor the CA. */
 #include "plugin/ctl/cmd/invite/listener.h"
 
+#include "gcomm/core/config.h"
 #include "plugin/ctl/archive/store/handover.h"
 #include "plugin/ctl/cli/interrupt.h"
 #include "plugin/ctl/cli/output.h"
-#include "plugin/ctl/cli/server_version.h"
+#include "plugin/ctl/cli/server_facts.h"
 #include "plugin/ctl/cluster/cluster.h"
 #include "plugin/ctl/cluster/jobs.h"
+#include "plugin/ctl/cluster/lease.h"
 #include "plugin/ctl/cluster/members.h"
-#include "plugin/ctl/cmd/invite/reserve.h"
+#include "plugin/ctl/host/enrol.h"
 #include "plugin/ctl/host/join_requirements.h"
+#include "plugin/ctl/host/machine.h"
 #include "plugin/ctl/host/node_options.h"
 #include "plugin/ctl/host/open_invitations.h"
 #include "plugin/ctl/host/page_token.h"
@@ -34,6 +37,107 @@
 #define CONNECTION_US 30000000
 #define PROBE_US 4000000
 #define SWEEP_MS 1000
+
+/* ---- the joiner's name ---- */
+
+/* Keeps a joiner's name for it until it is a member, also against the other nodes' invitations. One
+ * thread at a time. A reservation is two locks on every node that answers: one for the name, and
+ * one for the name with the address. They are taken in the order of the members, so one of two
+ * inviters gets them all. They end with the inviter, and leave nothing behind. */
+
+#define KEEP_MINUTES 10
+#define NAME_LOCK "CONCAT('lockstep-join-', MD5('%s'))"
+#define JOINER_LOCK "CONCAT('lockstep-join-', MD5('%s %s'))"
+
+struct reservation {
+    struct reservation *next;
+    char name[LS_SETUP_NAME_SIZE];
+    struct ls_ctl_cluster cluster;
+    int64_t until_us;
+};
+
+static struct reservation *reservations;
+
+/* A joiner that asks again, here or elsewhere, finds both locks with one session. A node that fails
+ * to answer objects to nothing. */
+static bool is_taken(struct ls_ctl_node *n, const char *name, const char *address)
+{
+    LS_AUTO char *mine =
+        ls_ctl_value(n,
+                     "SELECT CASE WHEN GET_LOCK(" NAME_LOCK ", 0) THEN GET_LOCK(" JOINER_LOCK
+                     ", 0) ELSE IS_USED_LOCK(" NAME_LOCK ") <=> IS_USED_LOCK(" JOINER_LOCK ") END",
+                     name, name, address, name, name, address);
+
+    return mine != NULL && strcmp(mine, "0") == 0;
+}
+
+static bool lock_all(struct ls_ctl_cluster *c, const char *name, const char *address)
+{
+    for (int place = -1; place < (int)LS_MAX_MEMBERS; place++) {
+        LS_EACH_NODE (n, c) {
+            if (n->member_index == place && ls_ctl_lease(n) && ls_ctl_job_mark(n) &&
+                is_taken(n, name, address)) {
+                return false;
+            }
+        }
+    }
+    return true;
+}
+
+static void release(struct reservation *r)
+{
+    ls_ctl_cluster_close(&r->cluster);
+    free(r);
+}
+
+/* LS_E_EXISTS: a machine at another address is joining under that name. */
+static enum ls_rc reserve_name(const struct ls_enrol_request *r, struct ls_error *err)
+{
+    struct reservation *made = ls_alloc(sizeof(*made));
+
+    (void)ls_ctl_cluster_open(&made->cluster);
+    if (!lock_all(&made->cluster, r->name, ls_setup_address(&r->address).text)) {
+        release(made);
+        return ls_error_set(err, LS_E_EXISTS,
+                            "a machine at another address is joining as %s. Give another --name, "
+                            "or wait %d minutes if that has failed",
+                            r->name, KEEP_MINUTES);
+    }
+    ls_text_copy(made->name, sizeof(made->name), r->name);
+    made->until_us = ls_clock_us() + KEEP_MINUTES * INT64_C(60000000);
+    made->next = reservations;
+    reservations = made;
+    return LS_OK;
+}
+
+static bool has_joined(const struct reservation *r)
+{
+    struct ls_ctl_node *n = r->cluster.nodes[0];
+    bool current = n->mysql != NULL && ls_ctl_refresh(n), found = false;
+    LS_AUTO_MEMBERS members = ls_ctl_members_of(n);
+
+    LS_EACH_MEMBER (m, &members) {
+        found = found || strcmp(m->name, r->name) == 0;
+    }
+    return current && found;
+}
+
+/* Releases the names of members, and of joiners that have not come. */
+static void reserve_sweep(void)
+{
+    for (struct reservation **link = &reservations; *link != NULL;) {
+        struct reservation *r = *link;
+
+        if (ls_clock_us() > r->until_us || has_joined(r)) {
+            *link = r->next;
+            release(r);
+        } else {
+            link = &r->next;
+        }
+    }
+}
+
+/* ---- the listener ---- */
 
 /* The TLS key is this process's own, and is never stored. */
 static struct {
@@ -118,7 +222,7 @@ static enum ls_rc redeem(const struct ls_enrol_request *r, const struct ls_ledge
 {
     LS_AUTO char *chain = NULL;
     bool changed;
-    enum ls_rc rc = ls_setup_reserve_name(r, err);
+    enum ls_rc rc = reserve_name(r, err);
 
     rc = rc != LS_OK ? rc : describe(r, a, err); /* a namesake may have become a member meanwhile */
     rc = rc != LS_OK ? rc : ls_setup_ca_sign(&own.ca, r->public_key, &chain, err);
@@ -281,7 +385,7 @@ enum ls_ctl_exit ls_setup_listen(uint16_t port)
                 break;
             }
             ls_mutex_lock(&one_at_a_time);
-            ls_setup_reserve_sweep();
+            reserve_sweep();
             ls_mutex_unlock(&one_at_a_time);
             sweep_us = ls_clock_us() + SWEEP_MS * 1000LL;
         }

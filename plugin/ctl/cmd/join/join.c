@@ -3,35 +3,261 @@
  * Nothing changes before the inviter has accepted the invitation and the user the loss of local
  * databases. Until the option file is written, the server's data is untouched and a repeated
  * command begins again; afterwards it only starts the server, and needs no valid invitation. */
+#include "plugin/ctl/archive/store/handover.h"
+#include "plugin/ctl/archive/store/store.h"
+#include "plugin/ctl/cli/interrupt.h"
 #include "plugin/ctl/cli/output.h"
+#include "plugin/ctl/cli/server_facts.h"
 #include "plugin/ctl/cluster/cluster.h"
+#include "plugin/ctl/cluster/jobs.h"
+#include "plugin/ctl/cluster/node.h"
+#include "plugin/ctl/cluster/wait.h"
 #include "plugin/ctl/cmd/join/arbitrator.h"
-#include "plugin/ctl/cmd/join/backups.h"
-#include "plugin/ctl/cmd/join/system_tables.h"
-#include "plugin/ctl/host/causal_reads.h"
+#include "plugin/ctl/host/drain.h"
 #include "plugin/ctl/host/enrol.h"
-#include "plugin/ctl/host/former_cluster.h"
 #include "plugin/ctl/host/join_requirements.h"
+#include "plugin/ctl/host/machine.h"
 #include "plugin/ctl/host/node_files.h"
 #include "plugin/ctl/host/node_options.h"
-#include "plugin/ctl/host/node_secrecy.h"
 #include "plugin/ctl/host/option_effect.h"
 #include "plugin/ctl/host/page_token.h"
-#include "plugin/ctl/host/proxy_advice.h"
 #include "plugin/ctl/host/server.h"
 #include "plugin/ctl/host/service.h"
+#include "plugin/ctl/host/supervisor.h"
+#include "plugin/ctl/host/tls_files.h"
 #include "plugin/ctl/host/tls_renewal.h"
 #include "plugin/ctl/host/unpatched_settings.h"
+#include "plugin/ctl/os/child.h"
 #include "plugin/ctl/os/host.h"
 #include "plugin/ctl/os/input.h"
 #include "plugin/ctl/os/terminal.h"
+#include "plugin/records/job.h"
+#include "sst/state/upgrade_record.h"
 #include "wsrep/base/alloc.h"
+#include "wsrep/base/error.h"
+#include "wsrep/os/capture.h"
 #include "wsrep/os/file.h"
 
+#include <stdlib.h>
 #include <string.h>
 
 #define INPUT_MAX_BYTES 65536
 #define DATABASES_SHOWN 10
+
+/* ---- the cluster's backups ---- */
+
+/* Gives a joiner the cluster's backups and archiver. Neither step fails the join: the cluster
+ * reports a node that lacks them. Between the two steps, the arguments of `backup setup` wait in a
+ * file. That command then runs as a process of its own, with all its checks. */
+
+#define DIRECTORY "/etc/lockstep"
+#define PENDING DIRECTORY "/join-backups.json"
+#define JOB_US 30000000
+#define POLL_US 200000
+
+/* A machine that has an archive in its option files keeps those. */
+static enum ls_rc keep(const json_t *handover, struct ls_error *err)
+{
+    LS_AUTO char *user = ls_local_server_user(), *own = ls_store_configured();
+    json_auto_t *arguments = json_array();
+
+    LS_TRY(own == NULL ? ls_handover_accept(handover, DIRECTORY, user, arguments, err) : LS_OK);
+    LS_AUTO char *text = json_dumps(arguments, 0);
+    return ls_host_put_file(PENDING, 0600, NULL, text, err);
+}
+
+/* Asks the inviter for the set-up of its backups, and keeps that in a file. Call it right after the
+ * invitation is redeemed, since that may expire during the SST. */
+static void backups_fetch(const struct ls_invitation *in, const struct ls_setup_ca *ca,
+                          struct ls_setup_member *m)
+{
+    LS_AUTO struct ls_enrol_answer *answer = ls_alloc(sizeof(*answer));
+    struct ls_error err;
+    enum ls_rc rc = ls_setup_enrol(in, LS_ENROL_ASK_FOR_BACKUPS, ca, m, answer, &err);
+    json_auto_t *handover = rc == LS_OK ? json_loads(answer->chain, 0, NULL) : NULL;
+
+    (void)ls_file_unlink(PENDING, NULL);
+    if (rc != LS_OK || (handover != NULL && keep(handover, &err) != LS_OK)) {
+        ls_ctl_warn("Cannot get the set-up of the backups: %s", err.text);
+    }
+}
+
+/* Whether a set-up was fetched, and an interruption has kept it from being carried out. */
+static bool backups_are_pending(void)
+{
+    return ls_file_exists(PENDING);
+}
+
+/* A new node learns the status of jobs within seconds. Without it, `backup setup` would take the
+ * empty mount point of a missing disk for a new archive. */
+static bool cluster_has_backups(struct ls_ctl_node *n, bool patiently)
+{
+    struct ls_wait wait = ls_wait_begin(JOB_US, POLL_US);
+
+    while ((ls_ctl_refresh(n) || ls_ctl_connect(n)) &&
+           ls_ctl_job_number(n, LS_JOB_BACKUP, "every") == 0 && patiently && ls_wait_again(&wait)) {
+    }
+    return ls_ctl_job_number(n, LS_JOB_BACKUP, "every") > 0;
+}
+
+static bool run_setup(const json_t *arguments)
+{
+    LS_AUTO char *program = ls_host_own_program(), *output = NULL;
+    LS_AUTO const char **argv = ls_alloc((json_array_size(arguments) + 5) * sizeof(*argv));
+    size_t count = 0;
+
+    argv[count++] = program;
+    argv[count++] = "backup";
+    argv[count++] = "setup";
+    argv[count++] = "--yes";
+    LS_EACH_JSON (word, arguments) {
+        argv[count++] = json_string_value(word);
+    }
+    return program != NULL && ls_capture(argv, &output, NULL) == LS_OK;
+}
+
+static void report_lack(struct ls_ctl_node *n, const json_t *arguments, bool was_tried)
+{
+    LS_AUTO_BUF struct ls_ctl_buf command = {};
+
+    (void)ls_ctl_job_set_listed(n, LS_JOB_BACKUP, LS_JOB_LACKING, n->name, true);
+    ls_ctl_buf_add(&command, "lockstepctl backup setup");
+    LS_EACH_JSON (word, arguments) {
+        ls_ctl_buf_add(&command, " ");
+        ls_ctl_buf_shell(&command, json_is_string(word) ? json_string_value(word) : "");
+    }
+    ls_ctl_warn("This node has no archiver and takes no backups yet. %s: %s",
+                was_tried ? "Once the cause above is gone, run"
+                          : "With the options and files of the other nodes, run",
+                command.text);
+}
+
+/* Runs `backup setup` on the joiner n, which is Synced, if the cluster has backups. */
+static void backups_set_up(struct ls_ctl_node *n)
+{
+    json_auto_t *arguments = json_load_file(PENDING, 0, NULL);
+    LS_AUTO char *own = ls_store_configured();
+    bool is_known = json_array_size(arguments) > 0 || own != NULL;
+
+    if (cluster_has_backups(n, arguments != NULL)) {
+        if (is_known && run_setup(arguments)) {
+            ls_ctl_say(LS_CTL_PLAIN, "It has the cluster's backups. %s",
+                       ls_supervisor() != NULL
+                           ? "Its archiver and its timer run."
+                           : "Keep 'lockstepctl archive' running here, and run 'lockstepctl backup "
+                             "run' every five minutes.");
+        } else {
+            report_lack(n, arguments, is_known);
+        }
+    }
+    if (!ls_ctl_interrupted()) {
+        (void)ls_file_unlink(PENDING, NULL);
+    }
+}
+
+/* ---- the system tables ---- */
+
+/* Upgrades the system tables that an SST from an older series has brought. The files decide whether
+ * an upgrade is due, because the donor may be any node, and the command may be a repeated one. */
+
+#define LOG_FILE "/var/log/lockstep-upgrade.log"
+#define QUIET_POLLS 5
+#define DEBIAN_SCRIPT "debian-start"
+
+static const char *const records[] = {LS_UPGRADE_RECORD, LS_UPGRADE_RECORD_10};
+
+/* Removes the record of the last upgrade from the data directory of the stopped server. An SST by
+ * rsync would leave it there, and mariadb-upgrade would then do nothing. */
+static enum ls_rc upgrade_forget(struct ls_error *err)
+{
+    LS_AUTO char *datadir = ls_ctl_default_datadir();
+    enum ls_rc rc = LS_OK;
+
+    for (size_t i = 0; i < sizeof(records) / sizeof(records[0]) && rc == LS_OK; i++) {
+        LS_AUTO char *path = ls_ctl_format("%s/%s", datadir, records[i]);
+
+        rc = ls_file_unlink(path, err);
+        rc = rc == LS_E_NOTFOUND ? LS_OK : rc;
+    }
+    return rc != LS_OK ? rc : ls_file_sync_dir(datadir, err);
+}
+
+static bool is_recorded(const char *datadir, long series)
+{
+    bool recorded = false;
+
+    for (size_t i = 0; i < sizeof(records) / sizeof(records[0]); i++) {
+        LS_AUTO char *text = ls_ctl_tls_read(datadir, records[i], NULL);
+
+        recorded = recorded || (text != NULL && ls_server_series_number(text) >= series);
+    }
+    return recorded;
+}
+
+/* An older series has written system tables of the local server, and no upgrade has finished. */
+static bool upgrade_is_due(const struct ls_ctl_node *n)
+{
+    const char *datadir = ls_ctl_variable(n, "datadir");
+    long series = ls_server_series_number(ls_server_series());
+
+    return !is_recorded(datadir, series) && !ls_system_tables_are_current(datadir, series);
+}
+
+/* Waits until Debian's start script has ended, and with it any mariadb-upgrade that it runs.
+ * systemd takes the server for started while the script goes on in the background. */
+static enum ls_rc upgrade_await(struct ls_error *err)
+{
+    enum ls_rc rc = LS_OK;
+
+    for (unsigned polls = 0; rc == LS_OK && ls_host_find_process(DEBIAN_SCRIPT, NULL) != 0;
+         polls++) {
+        if (polls == QUIET_POLLS) {
+            ls_ctl_say(LS_CTL_PLAIN, "Waiting for /etc/mysql/" DEBIAN_SCRIPT ", which runs "
+                                     "mariadb-upgrade. Change no account meanwhile");
+        }
+        rc = ls_wait_pause(POLL_US, err);
+    }
+    return rc;
+}
+
+/* Runs mariadb-upgrade with n's account. It changes this node alone. Debian may have started the
+ * program too. The second one waits for the first, and finds nothing to do. */
+static enum ls_rc upgrade_run(struct ls_ctl_node *n, struct ls_error *err)
+{
+    LS_AUTO char *user =
+        ls_ctl_value(n, "SELECT CONCAT('--user=', REGEXP_REPLACE(USER(), '@[^@]*$', ''))");
+
+    if (user == NULL) {
+        return ls_error_set(err, LS_E_IO, "%.400s", n->error);
+    }
+    LS_AUTO char *socket = ls_ctl_format("--socket=%s", n->address);
+    LS_AUTO char *password =
+        ls_ctl_format("MYSQL_PWD=%s", n->mysql->passwd != NULL ? n->mysql->passwd : "");
+    const char *const argv[] = {"mariadb-upgrade",
+                                "--no-defaults",
+                                "--skip-write-binlog",
+                                "--host=localhost",
+                                socket,
+                                user,
+                                NULL};
+    bool succeeded = false;
+    int pid = 0;
+
+    ls_ctl_say(LS_CTL_PLAIN, "Upgrading the system tables");
+    enum ls_rc rc =
+        ls_child_start(&(struct ls_child_plan){argv, LOG_FILE, password, NULL}, &pid, err);
+    while (rc == LS_OK && !ls_child_has_ended(pid, &succeeded)) {
+        if ((rc = ls_wait_pause(POLL_US, err)) != LS_OK) {
+            ls_child_kill(pid);
+        }
+    }
+    if (rc == LS_OK && (!succeeded || upgrade_is_due(n))) {
+        rc = ls_error_set(err, LS_E_IO,
+                          "The node has joined, but mariadb-upgrade has failed. Read " LOG_FILE
+                          ", and fix the cause");
+    }
+    return rc;
+}
 
 /* ---- the local data ---- */
 
@@ -79,7 +305,7 @@ static char *saved_state_path(void)
 static enum ls_rc forget_position(struct ls_error *err)
 {
     LS_AUTO char *path = saved_state_path();
-    enum ls_rc rc = ls_setup_upgrade_forget(err);
+    enum ls_rc rc = upgrade_forget(err);
 
     rc = rc != LS_OK ? rc : ls_file_unlink(path, err);
     if (rc == LS_OK) {
@@ -131,9 +357,9 @@ static enum ls_ctl_exit finish(struct ls_ctl_node *n, const struct ls_setup_memb
     rc = rc != LS_OK ? rc : ls_unpatched_settle(n, &err);
     rc = rc != LS_OK ? rc : ls_local_server_verify(n, m, &err);
     rc = rc != LS_OK ? rc : ls_setup_causal_reads_settle(n, &err);
-    rc = rc != LS_OK ? rc : ls_setup_upgrade_await(&err);
-    if (rc == LS_OK && ls_setup_upgrade_is_due(n)) {
-        rc = ls_setup_upgrade_run(n, &err);
+    rc = rc != LS_OK ? rc : upgrade_await(&err);
+    if (rc == LS_OK && upgrade_is_due(n)) {
+        rc = upgrade_run(n, &err);
     }
     rc = rc != LS_OK ? rc : ls_setup_secrecy_admit_server(n, &err);
     if (rc != LS_OK) {
@@ -145,7 +371,7 @@ static enum ls_ctl_exit finish(struct ls_ctl_node *n, const struct ls_setup_memb
     ls_setup_start_scrub();
     ls_setup_start_upkeep();
     ls_proxy_advise_addition(n, m->address.host);
-    ls_join_backups_set_up(n);
+    backups_set_up(n);
     ls_setup_print_result(m, ls_setup_settings_path(), true);
     return LS_CTL_OK;
 }
@@ -171,7 +397,7 @@ static enum ls_rc redeem(const struct ls_invitation *in, struct ls_setup_ca *ca,
                          struct ls_error *err)
 {
     LS_TRY(ls_setup_enrol_redeem(in, ca, m, answer, err));
-    ls_join_backups_fetch(in, ca, m);
+    backups_fetch(in, ca, m);
     fetch_token(in, ca, m);
     return LS_OK;
 }
@@ -298,9 +524,9 @@ static enum ls_ctl_exit repeat(struct ls_ctl_node *n, const struct ls_invitation
                    : ls_setup_enrol_refuse_stranger(ls_setup_settings_path());
     }
     if (synced) {
-        bool upgrades = ls_setup_upgrade_is_due(n);
+        bool upgrades = upgrade_is_due(n);
 
-        if (!upgrades && !ls_join_backups_are_pending()) {
+        if (!upgrades && !backups_are_pending()) {
             return report_member(n, m);
         }
         ls_ctl_say(LS_CTL_PLAIN, "%s still %s.", m->name,

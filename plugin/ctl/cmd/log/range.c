@@ -1,7 +1,7 @@
 /* See range.h. */
 #include "plugin/ctl/cmd/log/range.h"
 
-#include "plugin/ctl/archive/store/timelines.h"
+#include "plugin/ctl/archive/store/store.h"
 #include "plugin/ctl/cli/interrupt.h"
 #include "plugin/ctl/cli/moment.h"
 #include "plugin/ctl/cli/output.h"

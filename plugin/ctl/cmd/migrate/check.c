@@ -2,7 +2,6 @@
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/cmd/migrate/findings.h"
 #include "plugin/ctl/cmd/migrate/plan.h"
-#include "plugin/ctl/cmd/migrate/steps.h"
 #include "plugin/ctl/host/unpatched_settings.h"
 #include "plugin/ctl/schema/checks.h"
 #include "plugin/ctl/schema/other_engines.h"

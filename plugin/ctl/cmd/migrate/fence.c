@@ -11,7 +11,6 @@
 #include "plugin/ctl/cmd/migrate/endpoints.h"
 #include "plugin/ctl/cmd/migrate/findings.h"
 #include "plugin/ctl/cmd/migrate/plan.h"
-#include "plugin/ctl/cmd/migrate/steps.h"
 #include "wsrep/base/alloc.h"
 #include "wsrep/base/text.h"
 #include "wsrep/os/clock.h"

@@ -4,7 +4,7 @@
 #include "plugin/ctl/cluster/wait.h"
 #include "plugin/ctl/cmd/migrate/endpoints.h"
 #include "plugin/ctl/host/service.h"
-#include "plugin/ctl/os/edit.h"
+#include "plugin/ctl/os/admin.h"
 #include "plugin/ctl/os/host.h"
 #include "plugin/health/probe.h"
 #include "wsrep/base/hash.h"

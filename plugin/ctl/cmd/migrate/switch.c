@@ -1,16 +1,20 @@
 /* lockstepctl migrate switch: prepares one stopped node for the other provider. Everything is
  * checked before the first change, and each change can be repeated. */
+#include "gcomm/options/option_table.h"
 #include "gcomm/options/provider_options.h"
+#include "plugin/ctl/cli/command.h"
 #include "plugin/ctl/cli/option_file.h"
 #include "plugin/ctl/cli/output.h"
-#include "plugin/ctl/cli/server_paths.h"
-#include "plugin/ctl/cmd/migrate/log_key.h"
+#include "plugin/ctl/cli/server_facts.h"
+#include "plugin/ctl/cluster/node.h"
 #include "plugin/ctl/cmd/migrate/plan.h"
-#include "plugin/ctl/cmd/migrate/removed_settings.h"
-#include "plugin/ctl/cmd/migrate/stopped.h"
+#include "plugin/ctl/host/node_options.h"
 #include "plugin/ctl/host/open_invitations.h"
+#include "plugin/ctl/host/option_edits.h"
 #include "plugin/ctl/host/provider_edits.h"
-#include "plugin/ctl/os/edit.h"
+#include "plugin/ctl/host/service.h"
+#include "plugin/ctl/os/admin.h"
+#include "sst/state/fence.h"
 #include "sst/state/files.h"
 #include "sst/state/grastate.h"
 #include "wsrep/base/logger.h"
@@ -25,6 +29,307 @@
 #define LOCKSTEP_LIBRARY "/usr/lib/lockstep/liblockstep.so"
 #define GALERA_LIBRARY "/usr/lib/galera/libgalera_smm.so"
 #define GRASTATE_MAX 65536
+
+/* ---- the stopped node ---- */
+
+/* Decides whether a stopped node can be switched, and what becomes of its position (rule 38).
+ * Galera continues any node that has the cluster state UUID and a seqno in its cache, whatever came
+ * before that seqno. A node that cannot be shown to have the fenced data must lose its position. */
+
+struct migrate_stopped {
+    enum ls_ctl_provider target;
+    bool configured; /* the option files name the target already */
+    bool bootstrap, rebuild;
+    const struct ls_gtid *wanted; /* NULL: any position */
+    struct ls_grastate state;
+    const struct ls_fence *fence; /* NULL: the node has none */
+};
+
+enum migrate_fate {
+    MIGRATE_KEEP,    /* the position in grastate.dat stays */
+    MIGRATE_RESTORE, /* the node crashed at the fence, whose position is written there */
+    MIGRATE_DISCARD, /* the position is removed, so that the node receives an SST */
+    MIGRATE_LIFT,    /* the node stays with Lockstep as it is, and its fence is lifted */
+};
+
+#define REBUILD_ADVICE                                                                             \
+    "If another node runs %s already, do not start this one as it is: switch it with --rebuild, "  \
+    "and it receives an SST"
+
+static bool is_known(const struct ls_gtid *at)
+{
+    return at->seqno >= 0 && !ls_uuid_is_zero(&at->uuid);
+}
+
+/* The fence that the node leaves Lockstep with; NULL: none. */
+static const struct ls_fence *leaving_fence(const struct migrate_stopped *s)
+{
+    return s->target == LS_CTL_GALERA && !s->configured ? s->fence : NULL;
+}
+
+static bool crashed_at_fence(const struct migrate_stopped *s)
+{
+    const struct ls_fence *f = leaving_fence(s);
+
+    return f != NULL && f->flushed && !f->lifted && s->state.position.seqno < 0 &&
+           ls_uuid_equal(&s->state.position.uuid, &f->position.uuid);
+}
+
+static enum ls_ctl_exit refuse_unclean(const struct migrate_stopped *s)
+{
+    bool held = leaving_fence(s) != NULL && !s->fence->lifted;
+
+    return ls_ctl_fail(LS_CTL_REFUSED,
+                       "This node was not shut down cleanly: grastate.dat has no seqno. Its last "
+                       "commits may be only in the old provider's files or on other nodes. Nothing "
+                       "was changed. " REBUILD_ADVICE
+                       ". Otherwise %sstart all nodes, and fence again",
+                       ls_migrate_name(s->target),
+                       held ? "lift the fence on each node (switch --to lockstep), " : "");
+}
+
+static enum ls_ctl_exit check_position(const struct migrate_stopped *s, const struct ls_gtid *at)
+{
+    if (s->wanted != NULL &&
+        (at->seqno != s->wanted->seqno || !ls_uuid_equal(&at->uuid, &s->wanted->uuid))) {
+        return ls_ctl_fail(LS_CTL_REFUSED,
+                           "This node stopped at %s:%" PRId64 ", not at %s:%" PRId64
+                           ". Nothing was changed. " REBUILD_ADVICE
+                           ". Otherwise bootstrap the node with the highest seqno, or start all "
+                           "nodes and fence again",
+                           LS_UUID_STR(&at->uuid), at->seqno, LS_UUID_STR(&s->wanted->uuid),
+                           s->wanted->seqno, ls_migrate_name(s->target));
+    }
+    if (s->wanted == NULL && s->bootstrap && !s->state.safe_to_bootstrap) {
+        return ls_ctl_fail(
+            LS_CTL_REFUSED,
+            "This node did not stop last (safe_to_bootstrap is 0), "
+            "so other nodes may have newer data. Nothing was changed. Bootstrap the one that did. "
+            "If none did, bootstrap the one with the highest seqno in grastate.dat, and add its "
+            "position. This node's is: --position %s:%" PRId64,
+            LS_UUID_STR(&at->uuid), at->seqno);
+    }
+    return LS_CTL_OK;
+}
+
+/* Anything but LS_CTL_OK: the refusal has been printed. */
+static enum ls_ctl_exit migrate_decide(const struct migrate_stopped *s, enum migrate_fate *fate)
+{
+    const struct ls_fence *fence = leaving_fence(s);
+    bool restores = crashed_at_fence(s);
+    const struct ls_gtid *at = restores ? &s->fence->position : &s->state.position;
+    bool lifts = s->target == LS_CTL_LOCKSTEP && s->configured && s->fence != NULL;
+
+    *fate = s->rebuild ? MIGRATE_DISCARD
+            : restores ? MIGRATE_RESTORE
+            : lifts    ? MIGRATE_LIFT
+                       : MIGRATE_KEEP;
+    if (s->rebuild || (lifts && !s->bootstrap)) {
+        return LS_CTL_OK;
+    }
+    if (!s->bootstrap && ls_uuid_is_zero(&at->uuid) && ls_uuid_is_zero(&s->state.ddl.uuid) &&
+        (s->configured || fence != NULL)) {
+        *fate = MIGRATE_DISCARD; /* as an earlier run has decided */
+        return LS_CTL_OK;
+    }
+    if (!is_known(at)) {
+        return refuse_unclean(s);
+    }
+    if (fence != NULL && !s->bootstrap && !ls_fence_proves(fence, at)) {
+        *fate = MIGRATE_DISCARD;
+    }
+    return check_position(s, at);
+}
+
+/* ---- the key of the log ---- */
+
+/* Gives a node that comes to Lockstep the key of its write-set log, without which a server that can
+ * encrypt tables would not start. */
+
+struct migrate_log_key {
+    char *path; /* beside the option file; NULL: no key is needed */
+    char *line; /* the edits point to it */
+};
+
+#define ADDED_OPTIONS "wsrep_provider_options=\""
+
+/* The last line with the provider's options, or else the one that names the provider. */
+struct place {
+    char *path, *options;
+    int line;
+};
+
+static void note_place(const struct ls_ctl_setting *s, void *ctx)
+{
+    struct place *p = ctx;
+    const bool has_options = strcmp(s->name, "wsrep-provider-options") == 0;
+
+    if (ls_ctl_is_server_group(s->group) && s->value != NULL &&
+        (has_options || (p->options == NULL && strcmp(s->name, "wsrep-provider") == 0))) {
+        free(p->path);
+        free(p->options);
+        *p = (struct place){ls_ctl_format("%s", s->path),
+                            has_options ? ls_ctl_format("%s", s->value) : NULL, s->line};
+    }
+}
+
+/* --tune may add a line with options too, somewhere else. Takes it away, and returns its value with
+ * the closing quote. */
+static const char *take_added_options(struct ls_option_edits *edits)
+{
+    for (size_t i = 0; i < edits->count; i++) {
+        const char *line = edits->items[i].added[1];
+
+        if (line != NULL && strncmp(line, ADDED_OPTIONS, strlen(ADDED_OPTIONS)) == 0) {
+            edits->items[i].added[1] = NULL;
+            return line + strlen(ADDED_OPTIONS);
+        }
+    }
+    return "\"";
+}
+
+/* Adds log.key_file to the other edits. */
+static struct migrate_log_key log_key_plan(struct ls_option_edits *edits)
+{
+    struct migrate_log_key key = {};
+    struct place p = {};
+
+    if (ls_setup_secrecy_log_option()[0] != '\0') {
+        (void)ls_ctl_option_files_read(note_place, &p, NULL);
+    }
+    if (p.path == NULL) {
+        return key;
+    }
+    LS_AUTO char *path = p.path, *options = p.options;
+    const char *slash = path[0] == '/' ? strrchr(path, '/') : NULL;
+    struct ls_option_edit *e = ls_option_edits_at(edits, path, p.line);
+
+    key.path = slash != NULL ? ls_ctl_format("%.*s/lockstep-log.keys", (int)(slash - path), path)
+                             : ls_ctl_format(LS_SETUP_LOG_KEYS);
+    if (options != NULL) {
+        const struct ls_ctl_setting s = {
+            .path = path, .line = p.line, .name = "wsrep-provider-options"};
+
+        ls_option_edits_set(
+            edits, &s,
+            ls_ctl_format("log.key_file=%s;%s", key.path, e->value != NULL ? e->value : options));
+    } else {
+        key.line =
+            ls_ctl_format(ADDED_OPTIONS "log.key_file=%s;%s", key.path, take_added_options(edits));
+        e->added[2] = key.line;
+    }
+    return key;
+}
+
+/* Before the edits are applied. */
+static enum ls_rc log_key_create(const struct migrate_log_key *key, struct ls_error *err)
+{
+    LS_AUTO char *user = key->path != NULL ? ls_local_server_user() : NULL;
+
+    return key->path != NULL ? ls_setup_secrecy_make_log_key(key->path, user, err) : LS_OK;
+}
+
+static void log_key_free(struct migrate_log_key *key)
+{
+    free(key->path);
+    free(key->line);
+}
+
+/* ---- settings that were taken out ---- */
+
+/* The settings that an earlier switch to Galera has taken out of the option files. The switch has
+ * kept each old line as a comment. */
+
+#define FILE_MAX (4 << 20)
+#define COMMENT "# Before lockstepctl migrate: "
+#define LOOSE "loose-"
+
+static bool has_option(const char *options, const char *name)
+{
+    struct ls_option_pair pair;
+
+    while (options != NULL && ls_options_next_pair(&options, &pair, NULL) == LS_OK) {
+        if (strcmp(pair.name, name) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static void check_options(const char *path, const char *former, const char *present)
+{
+    struct ls_option_pair pair;
+
+    while (ls_options_next_pair(&former, &pair, NULL) == LS_OK) {
+        if (ls_provider_option_is_own(pair.name) && !has_option(present, pair.name)) {
+            ls_ctl_warn("The switch to Galera removed an option. To have it again, add '%s=%s' to "
+                        "wsrep_provider_options in %s, and restart the server",
+                        pair.name, pair.value, path);
+        }
+    }
+}
+
+/* The value in what follows a setting's name, without its quotes or comment. For free(). */
+static char *value_in(const char *rest)
+{
+    rest += strspn(rest, " \t=");
+    bool quoted = *rest == '"' || *rest == '\'';
+    const char *ends = !quoted ? "#\r\n" : *rest == '"' ? "\"\r\n" : "'\r\n";
+
+    return ls_ctl_format("%.*s", (int)strcspn(rest + quoted, ends), rest + quoted);
+}
+
+static void check_line(const char *path, const char *line)
+{
+    size_t size = strcspn(line, " \t=\r\n");
+    LS_AUTO char *word = ls_ctl_format("%.*s", (int)size, line), *value = value_in(line + size);
+
+    for (char *mark = word; (mark = strchr(mark, '_')) != NULL;) {
+        *mark = '-';
+    }
+    const char *name = word + (strncmp(word, LOOSE, strlen(LOOSE)) == 0 ? strlen(LOOSE) : 0);
+    LS_AUTO char *present = ls_ctl_server_setting(name);
+
+    if (strcmp(name, "wsrep-provider-options") == 0) {
+        check_options(path, value, present);
+    } else if (present == NULL && ls_option_is_own_variable(name)) {
+        ls_ctl_warn("The switch to Galera removed a setting. To have it again, add '%.*s' to "
+                    "[mysqld] in %s, and restart the server%s",
+                    (int)strcspn(line, "\r\n"), line, path,
+                    strcmp(name, "lockstep-health-port") == 0
+                        ? ". If lockstep-health has taken that port over, keep the daemon instead, "
+                          "or first run 'systemctl disable --now lockstep-health'"
+                        : "");
+    }
+}
+
+static void note_file(const struct ls_ctl_setting *s, void *paths)
+{
+    json_object_set_new_nocheck(paths, s->path, json_true());
+}
+
+/* Warns of each that is still unset, such as the health port or the log's key. They are not put
+ * back unasked: lockstep-health may have the port by now, and newer nodes never had the options. */
+static void warn_of_removed(void)
+{
+    json_auto_t *paths = json_object();
+
+    (void)ls_ctl_option_files_read(note_file, paths, NULL); /* main() has reported errors */
+    for (void *i = json_object_iter(paths); i != NULL; i = json_object_iter_next(paths, i)) {
+        const char *path = json_object_iter_key(i);
+        LS_AUTO char *text = NULL;
+        size_t size;
+
+        if (ls_file_read_small(path, FILE_MAX, &text, &size, NULL) == LS_OK) {
+            for (const char *at = text; (at = strstr(at, COMMENT)) != NULL;) {
+                at += strlen(COMMENT);
+                check_line(path, at + strspn(at, " \t"));
+            }
+        }
+    }
+}
+
+/* ---- the command ---- */
 
 static const char *position_text, *library, *datadir, *tune_text;
 static bool bootstrap, rebuild;
@@ -65,10 +370,10 @@ struct job {
     char *state_dir; /* of grastate.dat and the fence */
     struct ls_fence fence;
     bool has_fence;
-    enum ls_migrate_fate fate;
+    enum migrate_fate fate;
     enum ls_provider_tune tune;
     struct ls_option_edits edits;
-    struct ls_migrate_log_key log_key;
+    struct migrate_log_key log_key;
     json_t *stale; /* paths to remove */
 };
 
@@ -169,16 +474,16 @@ static enum ls_ctl_exit read_state(struct job *job)
 
 static enum ls_ctl_exit decide(struct job *job, const struct ls_gtid *wanted)
 {
-    struct ls_migrate_stopped node = {.target = job->target,
-                                      .configured = job->configured,
-                                      .bootstrap = bootstrap,
-                                      .rebuild = rebuild,
-                                      .wanted = wanted,
-                                      .state = job->state,
-                                      .fence = job->has_fence ? &job->fence : NULL};
-    enum ls_ctl_exit code = ls_migrate_decide(&node, &job->fate);
+    struct migrate_stopped node = {.target = job->target,
+                                   .configured = job->configured,
+                                   .bootstrap = bootstrap,
+                                   .rebuild = rebuild,
+                                   .wanted = wanted,
+                                   .state = job->state,
+                                   .fence = job->has_fence ? &job->fence : NULL};
+    enum ls_ctl_exit code = migrate_decide(&node, &job->fate);
 
-    if (job->fate == LS_MIGRATE_RESTORE) {
+    if (job->fate == MIGRATE_RESTORE) {
         job->state.position = job->fence.position;
     }
     return code;
@@ -243,7 +548,7 @@ static void print_position(const struct job *job)
 {
     const struct ls_gtid *at = &job->state.position;
 
-    if (job->fate == LS_MIGRATE_RESTORE) {
+    if (job->fate == MIGRATE_RESTORE) {
         ls_ctl_say(LS_CTL_PLAIN,
                    "This node crashed at the fence, with its data on disk up to %s:%" PRId64 ".",
                    LS_UUID_STR(&at->uuid), at->seqno);
@@ -251,7 +556,7 @@ static void print_position(const struct job *job)
         ls_ctl_say(LS_CTL_PLAIN, "This node stopped cleanly at %s:%" PRId64 ".",
                    LS_UUID_STR(&at->uuid), at->seqno);
     }
-    if (job->fate == LS_MIGRATE_DISCARD) {
+    if (job->fate == MIGRATE_DISCARD) {
         ls_ctl_warn("%sIt will receive an SST, and commits that only it has will be lost",
                     rebuild || at->seqno < 0 ? "This node's position is discarded. "
                                              : "This node went past the fence. ");
@@ -319,7 +624,7 @@ static void print_plan(const struct job *job)
         }
     }
     if (job->target == LS_CTL_LOCKSTEP) {
-        ls_migrate_warn_of_removed();
+        warn_of_removed();
     }
     offer_tuning(job);
     if (stale > 0) {
@@ -335,9 +640,9 @@ static enum ls_rc write_position(const struct job *job, struct ls_error *err)
 {
     struct ls_gtid at = job->state.position;
 
-    if (job->fate == LS_MIGRATE_DISCARD) {
+    if (job->fate == MIGRATE_DISCARD) {
         at = (struct ls_gtid){ls_uuid_zero, LS_SEQNO_UNDEFINED};
-    } else if (job->fate != LS_MIGRATE_RESTORE && (!bootstrap || job->state.safe_to_bootstrap)) {
+    } else if (job->fate != MIGRATE_RESTORE && (!bootstrap || job->state.safe_to_bootstrap)) {
         return LS_OK;
     }
     LS_AUTO char *text =
@@ -393,7 +698,7 @@ static enum ls_ctl_exit change(const struct job *job)
     if (rc == LS_OK && job->target == LS_CTL_GALERA) {
         rc = cancel_invitations(&err);
     }
-    rc = rc != LS_OK ? rc : ls_migrate_log_key_create(&job->log_key, &err);
+    rc = rc != LS_OK ? rc : log_key_create(&job->log_key, &err);
     if (rc == LS_OK) {
         rc = ls_option_edits_apply(&job->edits, &err);
     }
@@ -411,7 +716,7 @@ static enum ls_ctl_exit change(const struct job *job)
                bootstrap ? "galera_new_cluster" : "systemctl start mariadb");
     ls_ctl_print_json(json_pack("{s:s, s:I, s:b, s:b}", "to", ls_migrate_word(job->target), "seqno",
                                 (json_int_t)job->state.position.seqno, "bootstrap", bootstrap,
-                                "needs_sst", job->fate == LS_MIGRATE_DISCARD));
+                                "needs_sst", job->fate == MIGRATE_DISCARD));
     return LS_CTL_OK;
 }
 
@@ -436,7 +741,7 @@ static enum ls_ctl_exit switch_node(struct job *job, const struct ls_gtid *wante
     ls_provider_edits_find(&job->edits, job->target, library,
                            job->target == LS_CTL_LOCKSTEP && !keeps_fence(job), job->tune);
     if (job->target == LS_CTL_LOCKSTEP) {
-        job->log_key = ls_migrate_log_key_plan(&job->edits);
+        job->log_key = log_key_plan(&job->edits);
     }
     find_stale(job);
     print_plan(job);
@@ -476,7 +781,7 @@ static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
     job.stale = json_array();
     enum ls_ctl_exit code = switch_node(&job, position_text != NULL ? &wanted : NULL);
     ls_option_edits_free(&job.edits);
-    ls_migrate_log_key_free(&job.log_key);
+    log_key_free(&job.log_key);
     json_decref(job.stale);
     free(job.grastate_path);
     free(job.state_dir);

@@ -14,9 +14,10 @@
 #ifndef LS_CTL_CMD_REPAIR_BATCH_H
 #define LS_CTL_CMD_REPAIR_BATCH_H
 
+#include "plugin/ctl/cli/text.h"
 #include "plugin/ctl/cmd/repair/plan.h"
-#include "plugin/ctl/cmd/repair/saved_rows.h"
 #include "plugin/ctl/compare/align.h"
+#include "wsrep/base/error.h"
 
 #define LS_REPAIR_BATCH_ROWS 1024
 
@@ -47,5 +48,19 @@ struct ls_repair_progress {
 /* After a failure, call ls_verify_recover(). */
 enum ls_verify_alignment ls_repair_batch_run(struct ls_repair *r, const struct ls_repair_batch *b,
                                              struct ls_repair_progress *progress);
+
+/* ---- the saved rows ---- */
+
+/* The file with the rows that a repair has replaced or deleted. */
+
+struct ls_repair_saved {
+    const char *path;
+    int fd;
+    uint64_t size; /* of what stays */
+};
+
+enum ls_rc ls_repair_saved_create(struct ls_repair_saved *s, struct ls_error *err);
+/* Removes it if it has no row, and then returns false. */
+bool ls_repair_saved_close(struct ls_repair_saved *s);
 
 #endif

@@ -4,9 +4,21 @@
 #ifndef LS_CTL_CMD_REPAIR_PLAN_H
 #define LS_CTL_CMD_REPAIR_PLAN_H
 
-#include "plugin/ctl/cmd/repair/table.h"
 #include "plugin/ctl/compare/row_vote.h"
 #include "plugin/ctl/compare/targets.h"
+#include "plugin/ctl/compare/time_zone.h"
+#include "plugin/ctl/schema/row_events.h"
+
+/* What a repair needs to know of a table's definition: how its rows are read and written, whether
+ * that is safe, and whether they may be repaired one by one. */
+struct ls_repair_form {
+    struct ls_ctl_layout coarse, layout; /* the second is a fine view of the first */
+    struct ls_repair_shape shape;
+    struct ls_repair_zone zone;
+    bool is_transactional;
+    /* A key selects a row with all its versions, and no index ties that row to another. */
+    bool has_separate_rows;
+};
 
 enum ls_repair_action {
     LS_REPAIR_KEEP,

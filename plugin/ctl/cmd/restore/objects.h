@@ -5,7 +5,7 @@
 #ifndef LS_CTL_CMD_RESTORE_OBJECTS_H
 #define LS_CTL_CMD_RESTORE_OBJECTS_H
 
-#include "plugin/ctl/cmd/restore/renaming.h"
+#include "plugin/ctl/cmd/restore/stored_text.h"
 
 /* In that order of kinds, and without work tables and their triggers. Empty if there is no such
  * database. For json_decref(); NULL: see n->error. */

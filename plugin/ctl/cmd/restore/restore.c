@@ -1,23 +1,320 @@
 /* lockstepctl restore: makes a data directory from a backup and the archived log. */
 #include "plugin/ctl/archive/rebuild/rebuild.h"
 #include "plugin/ctl/cli/moment.h"
+#include "plugin/ctl/cli/option_file.h"
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/cluster/cluster.h"
-#include "plugin/ctl/cmd/restore/external_dirs.h"
-#include "plugin/ctl/cmd/restore/move_aside.h"
+#include "plugin/ctl/cmd/restore/plan.h"
 #include "plugin/ctl/cmd/restore/tables.h"
+#include "plugin/ctl/host/argv.h"
+#include "plugin/ctl/host/disk_space.h"
+#include "plugin/ctl/host/node_files.h"
 #include "plugin/ctl/host/option_effect.h"
+#include "plugin/ctl/host/service.h"
 #include "plugin/ctl/os/folder.h"
 #include "plugin/sql/local_writes.h"
 #include "sst/state/recovery_marks.h"
+#include "wsrep/base/alloc.h"
 #include "wsrep/base/assert.h"
+#include "wsrep/base/error.h"
 #include "wsrep/os/file.h"
+#include "wsrep/os/spawn.h"
 #include "wsrep/os/tree.h"
 #include "wsrep/service/service.h"
 
 #include <inttypes.h>
+#include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 #include <strings.h>
+
+/* ---- files outside the data directory ---- */
+
+/* The server's options can put InnoDB's and Aria's own files outside of the data directory. A
+ * backup has them all inside, where a server with those options would not look. */
+
+#define BLOCK_BYTES ((size_t)1 << 20)
+
+/* Is called for each place outside, with the start of the names that belong there. */
+typedef enum ls_rc home_fn(const char *datadir, const char *option, const char *home,
+                           const char *prefix, void *ctx, struct ls_error *err);
+
+static bool is_same_dir(const char *a, const char *b)
+{
+    size_t size = strlen(a), other = strlen(b);
+
+    while (size > 1 && a[size - 1] == '/') {
+        size--;
+    }
+    while (other > 1 && b[other - 1] == '/') {
+        other--;
+    }
+    return (size == other && strncmp(a, b, size) == 0) || ls_file_is_same(a, b);
+}
+
+static enum ls_rc visit_if_external(const char *datadir, const char *option, const char *dir,
+                                    const char *prefix, home_fn *fn, void *ctx,
+                                    struct ls_error *err)
+{
+    LS_AUTO char *home =
+        dir[0] == '/' ? ls_ctl_format("%s", dir) : ls_ctl_format("%s/%s", datadir, dir);
+    bool inside = strspn(dir, "./") == strlen(dir) ? strstr(dir, "..") == NULL && dir[0] != '/'
+                                                   : is_same_dir(home, datadir);
+
+    return inside ? LS_OK : fn(datadir, option, home, prefix, ctx, err);
+}
+
+/* innodb_data_file_path is "PATH:SIZE[:...];...", and a PATH may be absolute. */
+static enum ls_rc each_system_file(const char *datadir, home_fn *fn, void *ctx,
+                                   struct ls_error *err)
+{
+    LS_AUTO char *home = ls_ctl_server_setting("innodb-data-home-dir");
+    LS_AUTO char *list = ls_ctl_server_setting("innodb-data-file-path");
+    enum ls_rc rc = LS_OK;
+
+    for (const char *at = list != NULL ? list : "ibdata1"; rc == LS_OK && *at != '\0';) {
+        LS_AUTO char *path = ls_ctl_format("%s/%.*s",
+                                           at[0] == '/'                      ? ""
+                                           : home != NULL && home[0] != '\0' ? home
+                                                                             : ".",
+                                           (int)strcspn(at, ":;"), at);
+        char *name = strrchr(path, '/');
+
+        *name++ = '\0';
+        rc = visit_if_external(datadir,
+                               home != NULL && at[0] != '/' ? "innodb_data_home_dir"
+                                                            : "innodb_data_file_path",
+                               path, name, fn, ctx, err);
+        at += strcspn(at, ";");
+        at += *at == ';';
+    }
+    return rc;
+}
+
+static enum ls_rc each_home(const char *datadir, home_fn *fn, void *ctx, struct ls_error *err)
+{
+    static const struct {
+        const char *setting, *option, *prefix;
+    } homes[] = {
+        {"innodb-log-group-home-dir", "innodb_log_group_home_dir", "ib_logfile"},
+        {"innodb-undo-directory", "innodb_undo_directory", "undo"},
+        {"aria-log-dir-path", "aria_log_dir_path", "aria_log"},
+    };
+
+    LS_TRY(each_system_file(datadir, fn, ctx, err));
+    for (size_t i = 0; i < sizeof(homes) / sizeof(homes[0]); i++) {
+        LS_AUTO char *dir = ls_ctl_server_setting(homes[i].setting);
+
+        LS_TRY(dir != NULL
+                   ? visit_if_external(datadir, homes[i].option, dir, homes[i].prefix, fn, ctx, err)
+                   : LS_OK);
+    }
+    return LS_OK;
+}
+
+static bool is_configured(const char *datadir)
+{
+    LS_AUTO char *configured = ls_ctl_default_datadir();
+
+    return is_same_dir(configured, datadir);
+}
+
+/* Not a database whose name begins like it. */
+static bool is_engine_file(const char *dir, const char *name, const char *prefix)
+{
+    const char *rest = name + strlen(prefix);
+    LS_AUTO char *path = ls_ctl_format("%s/%s", dir, name);
+    bool is_dir = false;
+
+    (void)ls_file_is_dir(path, &is_dir, NULL);
+    return !is_dir && (rest[strspn(rest, ".0123456789")] == '\0' || strcmp(rest, "_control") == 0);
+}
+
+static enum ls_rc find_file(const char *datadir, const char *option, const char *home,
+                            const char *prefix, void *ctx, struct ls_error *err)
+{
+    LS_AUTO_BY(ls_file_list_free) struct ls_file_list list = {};
+    struct ls_restore_dir_facts *f = ctx;
+    enum ls_rc rc = ls_file_list_dir(home, prefix, "", &list, err);
+
+    for (size_t i = 0; rc == LS_OK && i < list.count; i++) {
+        if (f->external_option == NULL && is_engine_file(home, list.names[i], prefix)) {
+            f->external_option = option;
+            snprintf(f->external_file, sizeof(f->external_file), "%s/%s", home, list.names[i]);
+        }
+    }
+    return rc == LS_E_NOTFOUND ? LS_OK : rc;
+}
+
+static enum ls_rc warn(const char *datadir, const char *option, const char *home,
+                       const char *prefix, void *ctx, struct ls_error *err)
+{
+    ls_ctl_warn("The copy has its %s in its own directory. Start it without this machine's %s",
+                prefix, option);
+    return LS_OK;
+}
+
+/* If f->path is the option files' datadir, notes the first file of the old database in such a
+ * place. */
+static enum ls_rc external_dirs_find_file(struct ls_restore_dir_facts *f, struct ls_error *err)
+{
+    return is_configured(f->path) ? each_home(f->path, find_file, f, err) : LS_OK;
+}
+
+/* For another directory, warns that those options must not be used with it. */
+static enum ls_rc external_dirs_warn(const char *datadir, struct ls_error *err)
+{
+    return is_configured(datadir) ? LS_OK : each_home(datadir, warn, NULL, err);
+}
+
+/* By a copy, since it may lead to another disk. It replaces no file. */
+static enum ls_rc move_file(const char *datadir, const char *home, const char *name,
+                            struct ls_argv *made, struct ls_error *err)
+{
+    LS_AUTO char *source = ls_ctl_format("%s/%s", datadir, name);
+    LS_AUTO char *target = ls_ctl_format("%s/%s", home, name);
+    LS_AUTO_FD int from = -1, to = -1;
+    LS_AUTO uint8_t *block = ls_alloc(BLOCK_BYTES);
+    size_t got = BLOCK_BYTES;
+
+    LS_TRY(ls_file_open(source, LS_FILE_READ, &from, err));
+    LS_TRY(ls_folder_create_file(target, &to, err));
+    ls_argv_add(made, "%s", target);
+    for (uint64_t at = 0; got == BLOCK_BYTES; at += got) {
+        LS_TRY(ls_file_read_at(from, block, BLOCK_BYTES, at, &got, target, err));
+        LS_TRY(ls_file_write_at(to, block, got, at, target, err));
+    }
+    LS_TRY(ls_file_sync_data(to, target, err));
+    LS_TRY(ls_folder_give(target, datadir, err));
+    LS_TRY(ls_file_sync_dir(home, err));
+    return ls_file_unlink(source, err);
+}
+
+static enum ls_rc move_files(const char *datadir, const char *option, const char *home,
+                             const char *prefix, void *made, struct ls_error *err)
+{
+    LS_AUTO_BY(ls_file_list_free) struct ls_file_list list = {};
+    enum ls_rc rc = ls_tree_make_dir(home, LS_TREE_PRIVATE, err);
+
+    rc = rc == LS_OK ? ls_folder_give(home, datadir, err) : rc == LS_E_EXISTS ? LS_OK : rc;
+    rc = rc != LS_OK ? rc : ls_file_list_dir(datadir, prefix, "", &list, err);
+    for (size_t i = 0; rc == LS_OK && i < list.count; i++) {
+        if (is_engine_file(datadir, list.names[i], prefix)) {
+            rc = move_file(datadir, home, list.names[i], made, err);
+        }
+    }
+    return rc;
+}
+
+/* Moves the files there, if this is the option files' datadir. An error leaves none of them
+ * there. */
+static enum ls_rc external_dirs_fill(const char *datadir, struct ls_error *err)
+{
+    LS_AUTO_BY(ls_argv_free) struct ls_argv made = {};
+    enum ls_rc rc = is_configured(datadir) ? each_home(datadir, move_files, &made, err) : LS_OK;
+
+    for (size_t i = 0; rc != LS_OK && i < made.count; i++) {
+        (void)ls_file_unlink(made.items[i], NULL);
+    }
+    return rc;
+}
+
+/* ---- moving a data directory aside ---- */
+
+/* --move-aside: empties the server's data directory into another one. The directory itself stays,
+ * because it may be a mount point. */
+
+#define STANDARD_ERROR 2
+
+/* It is the datadir of the option files. */
+static bool aside_is_possible(const char *datadir)
+{
+    LS_AUTO char *configured = ls_ctl_default_datadir();
+
+    return ls_file_is_same(datadir, configured);
+}
+
+static enum ls_rc add_size(void *ctx, const struct ls_folder_entry *e, struct ls_error *err)
+{
+    *(uint64_t *)ctx += e->size;
+    return LS_OK;
+}
+
+static char *parent_of(const char *path)
+{
+    size_t size = strlen(path);
+
+    while (size > 1 && path[size - 1] == '/') {
+        size--;
+    }
+    while (size > 1 && path[size - 1] != '/') {
+        size--;
+    }
+    return ls_ctl_format("%.*s", (int)size, path);
+}
+
+/* An error is a refusal. */
+static enum ls_rc aside_check(const char *datadir, const char *aside, struct ls_error *err)
+{
+    LS_AUTO char *parent = parent_of(aside);
+    uint64_t bytes = 0;
+
+    if (!aside_is_possible(datadir)) {
+        return ls_error_set(err, LS_E_INVAL,
+                            "--move-aside empties only the datadir of the option files, and %s is "
+                            "another directory",
+                            datadir);
+    }
+    if (ls_local_server_runs()) {
+        return ls_error_set(err, LS_E_BUSY, "a server runs on %s. Stop it first", datadir);
+    }
+    if (aside[0] != '/' || ls_file_exists(aside) || !ls_file_exists(parent) ||
+        ls_file_is_same(parent, datadir) || ls_file_is_below(parent, datadir)) {
+        return ls_error_set(err, LS_E_INVAL,
+                            "--move-aside needs the absolute path of a new directory outside of "
+                            "%s, not '%s'",
+                            datadir, aside);
+    }
+    if (ls_file_on_same_disk(parent, datadir)) {
+        return LS_OK;
+    }
+    LS_TRY(ls_folder_walk(datadir, add_size, &bytes, err));
+    enum ls_rc rc = ls_disk_check_space(parent, bytes, err);
+    return rc != LS_E_NOSPC ? rc
+                            : ls_error_set(err, rc,
+                                           "the disk of %s is too small for the files of %s. Name "
+                                           "another with --move-aside",
+                                           aside, datadir);
+}
+
+/* mv also moves between file systems, and keeps owners and labels. */
+static enum ls_rc aside_move(const char *datadir, const char *aside, struct ls_error *err)
+{
+    LS_AUTO_BY(ls_file_list_free) struct ls_file_list list = {};
+    LS_AUTO_BY(ls_argv_free) struct ls_argv a = {};
+    int pid;
+
+    LS_TRY(ls_file_list_dir(datadir, "", "", &list, err));
+    LS_TRY(ls_tree_make_dir(aside, LS_TREE_PRIVATE, err));
+    ls_argv_add_all(&a, (const char *[]){"mv", "-t", aside, NULL});
+    for (size_t i = 0; i < list.count; i++) {
+        if (!ls_tree_is_dots(list.names[i]) && strcmp(list.names[i], LS_FOLDER_LOST) != 0) {
+            ls_argv_add(&a, "%s/%s", datadir, list.names[i]);
+        }
+    }
+    const struct ls_spawn_plan plan = {.argv = a.items,
+                                       .input = LS_SPAWN_NOTHING,
+                                       .output = LS_SPAWN_NOTHING,
+                                       .errors = STANDARD_ERROR,
+                                       .own_session = true};
+    if (ls_spawn(&plan, &pid) != 0 || ls_spawn_wait(pid) != 0) {
+        return ls_error_set(err, LS_E_IO, "mv has failed, and some files of %s may be in %s",
+                            datadir, aside);
+    }
+    return ls_file_sync_all(aside, err);
+}
+
+/* ---- the command ---- */
 
 static struct {
     const char *datadir, *to, *before, *aside;
@@ -84,7 +381,7 @@ static enum ls_rc gather_facts(struct ls_restore_dir_facts *f, struct ls_error *
     if (f->has_files) {
         return LS_OK;
     }
-    return rc != LS_OK && f->exists ? rc : ls_external_dirs_find_file(f, err);
+    return rc != LS_OK && f->exists ? rc : external_dirs_find_file(f, err);
 }
 
 static enum ls_rc plan_directory(struct restore *r, struct ls_error *err)
@@ -104,12 +401,12 @@ static enum ls_rc plan_target(struct restore *r, struct ls_error *err)
 
     LS_TRY(gather_facts(&facts, err));
     if (facts.has_files && opt.aside != NULL) {
-        LS_TRY(ls_aside_check(r->datadir, opt.aside, err));
-        LS_TRY(ls_external_dirs_find_file(&facts, err));
+        LS_TRY(aside_check(r->datadir, opt.aside, err));
+        LS_TRY(external_dirs_find_file(&facts, err));
         facts.has_files = false;
         r->moves = true;
     }
-    facts.is_configured = ls_aside_is_possible(r->datadir);
+    facts.is_configured = aside_is_possible(r->datadir);
     return ls_restore_plan_dir(&facts, &r->action, err);
 }
 
@@ -118,8 +415,8 @@ static enum ls_rc move_aside(struct restore *r, struct ls_error *err)
 {
     struct ls_source *log = &r->rebuild->source;
 
-    LS_TRY(ls_aside_check(r->datadir, opt.aside, err));
-    LS_TRY(ls_aside_move(r->datadir, opt.aside, err));
+    LS_TRY(aside_check(r->datadir, opt.aside, err));
+    LS_TRY(aside_move(r->datadir, opt.aside, err));
     ls_ctl_say(LS_CTL_PLAIN, "The former files are in %s.", opt.aside);
     if (ls_file_is_same(log->dir, r->datadir)) {
         free(log->dir);
@@ -194,7 +491,7 @@ static enum ls_rc fill_directory(struct restore *r, struct ls_error *err)
     rc = rc != LS_OK ? rc : ls_rebuild_untie(r->datadir, false, err);
     rc = rc != LS_OK ? rc : keep_settings(r, err);
     rc = rc != LS_OK ? rc : mark_restored(r, err);
-    rc = rc != LS_OK ? rc : ls_external_dirs_fill(r->datadir, err);
+    rc = rc != LS_OK ? rc : external_dirs_fill(r->datadir, err);
     rc = rc != LS_OK ? rc : ls_file_sync_all(r->datadir, err);
     rc = rc != LS_OK ? rc : ls_file_unlink(mark, err);
     return rc != LS_OK ? rc : ls_file_sync_dir(r->datadir, err);
@@ -267,7 +564,7 @@ static enum ls_ctl_exit print_result(const struct restore *r, bool done)
                    r->rebuild->route.seqno, LS_UUID_STR(&r->uuid), flaw);
         print_settings(settings);
     }
-    if (done && ls_aside_is_possible(r->datadir)) {
+    if (done && aside_is_possible(r->datadir)) {
         print_next_step();
     }
     if (done && ls_store_is_configured(r->rebuild->store)) {
@@ -293,7 +590,7 @@ static enum ls_ctl_exit restore(struct restore *r)
     enum ls_ctl_exit code = LS_CTL_OK;
     enum ls_rc rc = plan_target(r, &err);
 
-    rc = rc != LS_OK ? rc : ls_external_dirs_warn(r->datadir, &err);
+    rc = rc != LS_OK ? rc : external_dirs_warn(r->datadir, &err);
     rc = rc != LS_OK ? rc : ls_rebuild_plan(r->rebuild, &err);
     if (rc != LS_OK) {
         return ls_ctl_fail(LS_CTL_REFUSED, "Nothing was written: %s", err.text);

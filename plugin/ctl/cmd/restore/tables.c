@@ -3,28 +3,273 @@
  * every statement of a client finds either all present tables or all restored ones. */
 #include "plugin/ctl/cmd/restore/tables.h"
 
+#include "plugin/ctl/archive/store/checksums.h"
 #include "plugin/ctl/cli/interrupt.h"
 #include "plugin/ctl/cli/names.h"
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/cluster/cluster.h"
+#include "plugin/ctl/cluster/node.h"
 #include "plugin/ctl/cmd/restore/copy_rows.h"
 #include "plugin/ctl/cmd/restore/database_copy.h"
 #include "plugin/ctl/cmd/restore/databases.h"
 #include "plugin/ctl/cmd/restore/definition.h"
-#include "plugin/ctl/cmd/restore/dependents.h"
 #include "plugin/ctl/cmd/restore/plan.h"
-#include "plugin/ctl/cmd/restore/presence.h"
 #include "plugin/ctl/cmd/restore/stored_text.h"
 #include "plugin/ctl/cmd/restore/versions.h"
+#include "plugin/ctl/schema/foreign_keys.h"
+#include "plugin/ctl/schema/sql_words.h"
 #include "wsrep/base/alloc.h"
 #include "wsrep/os/clock.h"
 
 #include <inttypes.h>
+#include <mysqld_error.h>
 #include <stdlib.h>
 #include <string.h>
 
 #define STAGED "_restoring_"
 #define ASIDE "_replaced_"
+
+/* ---- names that cannot have existed ---- */
+
+/* Finds a name that cannot have existed at the restored point, before anything is copied: the
+ * backup has no file for it, and no statement since has named it. */
+
+#define RESERVED "@@@" /* ends the file of a name that Windows reserves, such as `aux` */
+
+/* Adds a table, or with NULL a database, to an array of wanted names. n spells it as a file. False:
+ * see n->error. */
+static bool presence_add(json_t *wanted, struct ls_ctl_node *n, const char *db, const char *table)
+{
+    json_auto_t *rows = ls_ctl_rows(n,
+                                    "SELECT BINARY CONVERT('%s' USING filename) AS folder,"
+                                    " BINARY CONVERT('%s' USING filename) AS file",
+                                    db, table != NULL ? table : "");
+    json_t *name = json_array_get(rows, 0);
+
+    json_object_set_new(name, "db", ls_ctl_json_text(db));
+    json_object_set_new(name, "table", ls_ctl_json_text(table));
+    return json_array_append(wanted, name) == 0;
+}
+
+static enum ls_rc note_names(void *ctx, const struct ls_change *c, struct ls_error *err)
+{
+    const struct ls_logged_sql sql = {c->text, c->text_size, c->db};
+    const json_t *wanted = ctx;
+
+    if (c->event.type != LS_EVENT_QUERY) {
+        return LS_OK;
+    }
+    LS_EACH_JSON (name, wanted) {
+        const char *table = ls_ctl_json_get(name, "table");
+
+        if (ls_words_may_name_table(&sql, ls_ctl_json_get(name, "db"),
+                                    table[0] != '\0' ? table : "*")) {
+            json_object_set_new(name, "is_logged", json_true());
+        }
+    }
+    return LS_OK;
+}
+
+/* files has the backup's folders, and their files if lists_files. */
+static bool may_have(const json_t *files, bool lists_files, const json_t *name)
+{
+    const char *file = lists_files ? ls_ctl_json_get(name, "file") : "";
+    bool found = false;
+
+    for (int reserved = 0; reserved < 4; reserved++) {
+        LS_AUTO_BUF struct ls_ctl_buf path = {};
+
+        ls_ctl_buf_add(&path, "%s%s", ls_ctl_json_get(name, "folder"),
+                       (reserved & 1) != 0 ? RESERVED : "");
+        if (file[0] != '\0') {
+            ls_ctl_buf_add(&path, "/%s%s.frm", file, (reserved & 2) != 0 ? RESERVED : "");
+        }
+        found = found || json_object_get(files, path.text) != NULL;
+    }
+    return found;
+}
+
+/* A backup of an earlier release may have no list. */
+static enum ls_rc check_names(const struct ls_rebuild *r, struct ls_error *err)
+{
+    const struct ls_backup *b = r->route.backup;
+    const json_t *wanted = r->goal.ctx;
+    json_auto_t *files =
+        b->bucket == NULL ? ls_digest_files(b) : json_incref(json_object_get(b->record, "folders"));
+
+    LS_EACH_JSON (name, wanted) {
+        const char *table = ls_ctl_json_get(name, "table");
+
+        if (json_is_object(files) && !ls_ctl_json_true(name, "is_logged") &&
+            !may_have(files, b->bucket == NULL, name)) {
+            return ls_error_set(err, LS_E_INVAL,
+                                "there was no %s %s%s%s at that point: backup %s lacks it, and no "
+                                "statement up to there names it",
+                                table[0] != '\0' ? "table" : "database",
+                                ls_ctl_json_get(name, "db"), table[0] != '\0' ? "." : "", table,
+                                b->name);
+        }
+    }
+    return LS_OK;
+}
+
+/* ls_rebuild_plan(), which fails if one of them cannot be there. */
+static enum ls_rc presence_plan(json_t *wanted, struct ls_rebuild *r, struct ls_error *err)
+{
+    r->goal.on_statement = note_names;
+    r->goal.ctx = wanted;
+    r->check_route = check_names;
+    enum ls_rc rc = ls_rebuild_plan(r, err);
+    r->goal.on_statement = NULL;
+    r->goal.ctx = NULL;
+    r->check_route = NULL;
+    return rc;
+}
+
+/* ---- triggers and views ---- */
+
+/* What a replaced table takes along: the triggers that it has got since, and the views that need
+ * its newer columns. Each list is for json_decref(), and NULL after an error in n->error. */
+
+/* The foreign keys between a restored table and the cluster's other tables. The table is put in
+ * place with foreign_key_checks=0, so the server checks none of them. */
+
+#define KEY_PROBE "_child"
+
+/* Each has its `name` and `definition`. */
+static json_t *dependents_triggers(struct ls_ctl_node *n, const char *db, const char *table)
+{
+    json_auto_t *triggers = ls_ctl_rows(
+        n,
+        "SELECT TRIGGER_NAME AS name, CONCAT(ACTION_TIMING, EVENT_MANIPULATION) AS moment,"
+        " ACTION_STATEMENT AS body FROM information_schema.TRIGGERS"
+        " WHERE EVENT_OBJECT_SCHEMA = '%s' AND EVENT_OBJECT_TABLE = '%s' ORDER BY ACTION_ORDER",
+        db, table);
+
+    LS_EACH_JSON (trigger, triggers) {
+        json_auto_t *shown =
+            ls_ctl_rows(n, "SHOW CREATE TRIGGER `%s`.`%s`", db, ls_ctl_json_get(trigger, "name"));
+
+        if (shown == NULL) {
+            return NULL;
+        }
+        json_object_set(trigger, "definition",
+                        json_object_get(json_array_get(shown, 0), "SQL Original Statement"));
+    }
+    return json_incref(triggers);
+}
+
+/* A stand-in, which an interrupted restore has left, has the body within its own. */
+static bool does_the_same(const json_t *before, const json_t *restored)
+{
+    const char *body = ls_ctl_json_get(before, "body"), *other = ls_ctl_json_get(restored, "body");
+
+    return strcmp(ls_ctl_json_get(before, "moment"), ls_ctl_json_get(restored, "moment")) == 0 &&
+           (ls_blueprint_is_work_name(ls_ctl_json_get(before, "name")) ? strstr(body, other) != NULL
+                                                                       : strcmp(body, other) == 0);
+}
+
+/* Warns of those that are not among the restored ones, and adds them to `lost`. */
+static void dependents_warn_of_triggers(const json_t *before, const json_t *restored, json_t *lost)
+{
+    LS_EACH_JSON (trigger, before) {
+        bool stays = false;
+
+        for (size_t k = 0; !stays && k < json_array_size(restored); k++) {
+            stays = does_the_same(trigger, json_array_get(restored, k));
+        }
+        if (!stays) {
+            ls_ctl_warn("The trigger %s is dropped, since the table did not have it in this form "
+                        "then. It was: %s",
+                        ls_ctl_json_get(trigger, "name"), ls_ctl_json_get(trigger, "definition"));
+            json_array_append_new(lost,
+                                  json_pack("{s:O, s:O?}", "name", json_object_get(trigger, "name"),
+                                            "definition", json_object_get(trigger, "definition")));
+        }
+    }
+}
+
+/* This opens the view's tables, and runs none of its functions. */
+static bool is_invalid(struct ls_ctl_node *n, const json_t *view)
+{
+    json_auto_t *columns = ls_ctl_rows(n, "SHOW COLUMNS FROM `%s`.`%s`",
+                                       ls_ctl_json_get(view, "db"), ls_ctl_json_get(view, "name"));
+
+    return columns == NULL && n->error_number == ER_VIEW_INVALID;
+}
+
+/* The views that work, in all databases, since one may build on another. */
+static json_t *dependents_views(struct ls_ctl_node *n)
+{
+    json_t *views = ls_ctl_rows(
+        n, "SELECT TABLE_SCHEMA AS db, TABLE_NAME AS name FROM "
+           "information_schema.VIEWS WHERE TABLE_SCHEMA NOT IN ('mysql', 'sys') ORDER BY 1, 2");
+
+    for (size_t i = json_array_size(views); i-- > 0;) {
+        if (is_invalid(n, json_array_get(views, i))) {
+            json_array_remove(views, i);
+        }
+    }
+    return views;
+}
+
+/* Warns of those that no longer do, and adds their names to `broken`. */
+static void dependents_warn_of_views(struct ls_ctl_node *n, const json_t *views, json_t *broken)
+{
+    LS_EACH_JSON (view, views) {
+        const char *db = ls_ctl_json_get(view, "db"), *name = ls_ctl_json_get(view, "name");
+
+        if (is_invalid(n, view)) {
+            ls_ctl_warn(
+                "The view %s.%s no longer works: it needs a column that the restored table lacks. "
+                "Add that column again, or change the view",
+                db, name);
+            json_array_append_new(broken, json_pack("s++", db, ".", name));
+        }
+    }
+}
+
+/* ---- foreign keys ---- */
+
+/* Whether the server accepts this incoming key with db.candidate as its parent; otherwise see
+ * n->error, and drop the table whose name is the candidate's and KEY_PROBE. Tries it on an empty
+ * table with the child's definition. */
+static bool key_fits(struct ls_ctl_node *n, const json_t *key, const char *db,
+                     const char *candidate)
+{
+    return ls_ctl_exec(n, "CREATE TABLE `%s`.`%s" KEY_PROBE "` LIKE `%s`.`%s`", db, candidate,
+                       ls_ctl_json_get(key, "db"), ls_ctl_json_get(key, "child")) &&
+           ls_ctl_exec(n,
+                       "ALTER TABLE `%s`.`%s" KEY_PROBE
+                       "` ADD FOREIGN KEY (%s) REFERENCES `%s`.`%s` (%s)",
+                       db, candidate, ls_ctl_json_get(key, "own"), db, candidate,
+                       ls_ctl_json_get(key, "parents")) &&
+           ls_ctl_exec(n, "DROP TABLE `%s`.`%s" KEY_PROBE "`", db, candidate);
+}
+
+/* Warns if the key has rows without a parent, or cannot be checked, and returns false then. */
+static bool key_holds(struct ls_ctl_node *n, const json_t *key)
+{
+    const char *db = ls_ctl_json_get(key, "db"), *child = ls_ctl_json_get(key, "child");
+    LS_AUTO_BUF struct ls_ctl_buf orphans = {};
+
+    ls_ctl_buf_sql(&orphans,
+                   "FROM `%s`.`%s` c WHERE %s AND NOT EXISTS (SELECT 1 FROM `%s`.`%s` p WHERE %s)",
+                   db, child, ls_ctl_json_get(key, "is_set"), ls_ctl_json_get(key, "parent_db"),
+                   ls_ctl_json_get(key, "parent"), ls_ctl_json_get(key, "matches"));
+    LS_AUTO char *count = ls_ctl_value(n, "SELECT COUNT(*) %s", orphans.text);
+    bool holds = count != NULL && strcmp(count, "0") == 0;
+    if (count == NULL) {
+        ls_ctl_warn("The foreign key %s of %s.%s cannot be checked: %s",
+                    ls_ctl_json_get(key, "name"), db, child, n->error);
+    } else if (!holds) {
+        ls_ctl_warn("%s rows of %s.%s lack their parent. To list them: SELECT * %s", count, db,
+                    child, orphans.text);
+    }
+    return holds;
+}
+
+/* ---- the tables ---- */
 
 struct table {
     char *old_db, *old_name; /* in the backup */
@@ -34,7 +279,7 @@ struct table {
     struct ls_restore_table_facts facts;
     enum ls_restore_action action;
     struct ls_blueprint blueprint, present;
-    json_t *triggers; /* of the present table (dependents.h) */
+    json_t *triggers; /* of the present table */
     json_t *object;   /* not NULL: it is part of a whole database (databases.h) */
     int64_t rows;
     int64_t empty_versions; /* that are left out (versions.h) */
@@ -53,7 +298,7 @@ struct job {
     bool as_has_objects;
     struct ls_renaming renaming;
     struct ls_databases databases;
-    json_t *wanted; /* see presence.h */
+    json_t *wanted; /* see presence_add() */
     json_t *keys;   /* all foreign keys of the cluster, as last read */
     json_t *restored, *broken_keys, *dropped_triggers, *broken_views, *missing;
     json_t *views;      /* that have worked before; NULL if no table is replaced */
@@ -231,14 +476,14 @@ static enum ls_rc gather_facts(struct job *j, struct table *t, struct ls_error *
     }
     return rc != LS_OK
                ? rc
-               : query_result(ls_presence_add(j->wanted, n, t->old_db, t->old_name), j, t, err);
+               : query_result(presence_add(j->wanted, n, t->old_db, t->old_name), j, t, err);
 }
 
 static enum ls_rc gather_database(struct job *j, json_t *name, struct ls_error *err)
 {
     LS_AUTO char *db = ls_ctl_format("%s", json_string_value(name));
 
-    LS_TRY(ls_check_query(fold_case(j->node, &db) && ls_presence_add(j->wanted, j->node, db, NULL),
+    LS_TRY(ls_check_query(fold_case(j->node, &db) && presence_add(j->wanted, j->node, db, NULL),
                           j->node, err));
     json_string_set(name, db);
     if (j->as_db == NULL) {
@@ -301,7 +546,7 @@ static enum ls_rc print_step(struct job *j, struct table *t, struct ls_error *er
                t->old_db, t->old_name, t->db, t->name,
                replaces ? " The present table is dropped, and all later changes to it are lost."
                         : "");
-    json_auto_t *triggers = replaces ? ls_dependents_triggers(j->node, t->db, t->name) : NULL;
+    json_auto_t *triggers = replaces ? dependents_triggers(j->node, t->db, t->name) : NULL;
     LS_EACH_JSON (trigger, triggers) {
         ls_ctl_say(LS_CTL_PLAIN,
                    "Its trigger %s is put back as it was then, or dropped if it is newer.",
@@ -356,7 +601,7 @@ static enum ls_rc plan_tables(struct job *j, struct ls_error *err)
     /* Decides twice: only reading the backup shows whether it is suspect, and that takes long. */
     LS_TRY(decide_databases(j, err));
     LS_TRY(for_each(j, decide, err));
-    LS_TRY(ls_presence_plan(j->wanted, j->rebuild, err));
+    LS_TRY(presence_plan(j->wanted, j->rebuild, err));
     LS_TRY(decide_databases(j, err));
     LS_TRY(for_each(j, decide, err));
     ls_rebuild_print_plan(j->rebuild, "a temporary directory");
@@ -397,7 +642,7 @@ static enum ls_rc check_children(struct job *j, struct table *t, struct ls_error
 
     LS_EACH_JSON (key, j->keys) {
         if (rc == LS_OK && refers_from_outside(j, key, t) &&
-            !ls_restore_key_fits(j->node, key, t->db, t->staged)) {
+            !key_fits(j->node, key, t->db, t->staged)) {
             rc = ls_error_set(err, LS_E_INVAL,
                               "the foreign key %s of %s.%s does not fit the restored %s: %.200s",
                               ls_ctl_json_get(key, "name"), ls_ctl_json_get(key, "db"),
@@ -433,8 +678,8 @@ static enum ls_rc stage_table(struct job *j, struct table *t, struct ls_error *e
 static void drop_staged(struct job *j, const struct table *t)
 {
     if (open_session(j->node, NULL) != LS_OK ||
-        !ls_ctl_exec(j->node, "DROP TABLE IF EXISTS `%s`.`%s" LS_RESTORE_KEY_PROBE "`, `%s`.`%s`",
-                     t->db, t->staged, t->db, t->staged)) {
+        !ls_ctl_exec(j->node, "DROP TABLE IF EXISTS `%s`.`%s" KEY_PROBE "`, `%s`.`%s`", t->db,
+                     t->staged, t->db, t->staged)) {
         ls_ctl_warn("Drop the work table %s.%s if it is still there: %s", t->db, t->staged,
                     j->node->error);
     }
@@ -554,8 +799,8 @@ static enum ls_rc release_names(struct job *j, struct table *t, struct ls_error 
         ls_ctl_exec(n, "USE `%s`", t->db) && ls_ctl_exec(n, "DROP TABLE IF EXISTS `%s`", t->aside);
 
     if (done && t->action == LS_RESTORE_REPLACE) {
-        j->views = j->views != NULL ? j->views : ls_dependents_views(n);
-        t->triggers = j->views != NULL ? ls_dependents_triggers(n, t->db, t->name) : NULL;
+        j->views = j->views != NULL ? j->views : dependents_views(n);
+        t->triggers = j->views != NULL ? dependents_triggers(n, t->db, t->name) : NULL;
         done = t->triggers != NULL && raise_auto_increment(n, t->db, t->staged, t->name) &&
                (ls_blueprint_read(n, t->db, t->name, &t->present, &ignored) != LS_OK ||
                 ls_blueprint_yield_names(&t->present, n));
@@ -645,9 +890,9 @@ static void warn_of_versions(struct job *j, const struct table *t)
 static enum ls_rc drop_replaced(struct job *j, struct table *t, struct ls_error *err)
 {
     struct ls_ctl_node *n = j->node;
-    json_auto_t *restored = ls_dependents_triggers(n, t->db, t->name);
+    json_auto_t *restored = dependents_triggers(n, t->db, t->name);
 
-    ls_dependents_warn_of_triggers(t->triggers, restored, j->dropped_triggers);
+    dependents_warn_of_triggers(t->triggers, restored, j->dropped_triggers);
     bool done = ls_ctl_exec(n, "USE `%s`", t->db) &&
                 (t->action != LS_RESTORE_REPLACE ||
                  (ls_ctl_exec(n, "DROP TABLE `%s`", t->aside) &&
@@ -681,7 +926,7 @@ static enum ls_rc check_keys(struct job *j, struct table *t, struct ls_error *er
         bool is_ours =
             ls_foreign_key_has(key, LS_KEY_CHILD, t->db, t->name) || refers_from_outside(j, key, t);
 
-        if (is_ours && !ls_restore_key_holds(j->node, key)) {
+        if (is_ours && !key_holds(j->node, key)) {
             json_array_append(j->broken_keys, json_object_get(key, "name"));
         }
     }
@@ -740,7 +985,7 @@ static enum ls_ctl_exit execute(struct job *j)
                            "Repeat the command: %s",
                            err.text);
     }
-    ls_dependents_warn_of_views(j->node, j->views, j->broken_views);
+    dependents_warn_of_views(j->node, j->views, j->broken_views);
     return read_keys(j, &err) == LS_OK && for_each(j, check_keys, &err) == LS_OK &&
                    for_each(j, warn_of_missing, &err) == LS_OK
                ? LS_CTL_OK

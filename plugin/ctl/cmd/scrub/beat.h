@@ -1,7 +1,7 @@
 /* The service's sign of life: the job "scrub_beat", which a thread posts while the service is able
  * to work. `status` warns when it gets old. It is a job of its own because any service posts it,
  * and only the holder of the lock may post the state of the scrub. The service that posts it also
- * surveys the cluster (survey.h), on another thread, since that may take long. */
+ * surveys the cluster, on another thread, since that may take long. */
 #ifndef LS_CTL_CMD_SCRUB_BEAT_H
 #define LS_CTL_CMD_SCRUB_BEAT_H
 

@@ -4,7 +4,7 @@
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/cluster/clear_text.h"
 #include "plugin/ctl/cluster/jobs.h"
-#include "plugin/ctl/cluster/login_memory.h"
+#include "plugin/ctl/cluster/login.h"
 #include "plugin/ctl/cluster/members.h"
 #include "plugin/ctl/cluster/privileges.h"
 #include "plugin/ctl/cmd/scrub/beat.h"

@@ -4,13 +4,12 @@
 #include "plugin/ctl/cli/interrupt.h"
 #include "plugin/ctl/cluster/admin_login.h"
 #include "plugin/ctl/cluster/cluster.h"
+#include "plugin/ctl/cluster/jobs.h"
 #include "plugin/ctl/cluster/login.h"
-#include "plugin/ctl/cluster/login_memory.h"
 #include "plugin/ctl/cluster/members.h"
-#include "plugin/ctl/cluster/trials.h"
 #include "plugin/ctl/host/donor_trial.h"
 #include "plugin/ctl/host/page_token.h"
-#include "plugin/ctl/os/hmac.h"
+#include "plugin/ctl/os/digests.h"
 #include "wsrep/os/clock.h"
 
 #include <stdlib.h>

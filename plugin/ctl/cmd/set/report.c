@@ -3,7 +3,6 @@
 
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/cluster/facts.h"
-#include "plugin/ctl/cluster/overridden_lines.h"
 #include "plugin/ctl/cluster/shared_settings.h"
 #include "plugin/ctl/cluster/wait.h"
 #include "plugin/settings/rules.h"

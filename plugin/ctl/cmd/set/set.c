@@ -1,19 +1,102 @@
-/* lockstepctl set: changes a setting for all nodes and for good, or gives an action or a provider
- * option to running nodes. This file chooses between the two. */
+/* lockstepctl set: changes a setting for all nodes and for good (store.h), or gives an action or a
+ * provider option to running nodes. */
 #include "gcomm/core/config.h"
+#include "gcomm/options/option_table.h"
 #include "plugin/ctl/cli/output.h"
+#include "plugin/ctl/cluster/cluster.h"
 #include "plugin/ctl/cluster/facts.h"
 #include "plugin/ctl/cluster/shared_settings.h"
 #include "plugin/ctl/cmd/set/report.h"
-#include "plugin/ctl/cmd/set/running.h"
+#include "plugin/ctl/cmd/set/request.h"
 #include "plugin/ctl/cmd/set/store.h"
-#include "plugin/ctl/host/start_settings.h"
+#include "plugin/ctl/host/service.h"
 #include "plugin/settings/rules.h"
 #include "wsrep/base/text.h"
 
 #include <string.h>
 
 #define OR_TEMPORARY ". To change it only until the node restarts, add --temporary"
+
+/* ---- running nodes ---- */
+
+/* Gives provider options and actions to running nodes, which forget them at their restart. MariaDB
+ * 10.11 takes provider options only in wsrep_provider_options, and MariaDB 11 only in a typed
+ * variable each. */
+
+#define ACTION_US 10000000 /* an action may wait 5 s for the cluster */
+
+/* The provider parses the value again. For free(). */
+static char *escape(const char *value)
+{
+    struct ls_ctl_buf out = {};
+
+    ls_ctl_buf_add(&out, "%s", "");
+    for (; *value != '\0'; value++) {
+        ls_ctl_buf_add(&out, "%s%c", strchr(";=\\", *value) != NULL ? "\\" : "", *value);
+    }
+    return out.text;
+}
+
+static enum ls_ctl_exit set_on(struct ls_ctl_node *n, const struct ls_set_request *r,
+                               json_t *changed)
+{
+    n->timeout_us += n->timeout_us > 0 ? ACTION_US : 0;
+    for (size_t i = 0; i < r->count; i++) {
+        const struct ls_set_pair *pair = &r->pairs[i];
+        LS_AUTO char *value = escape(pair->value);
+        bool ok = ls_ctl_set_provider_option(n, pair->name, value);
+        bool by_provider = ls_ctl_provider_refused(n);
+
+        if (!ok) {
+            return ls_ctl_fail(LS_CTL_FAILED, "%s has not set %s: %s%s", n->name, pair->name,
+                               n->error, by_provider ? ". Its error log says why" : "");
+        }
+        ls_ctl_say(LS_CTL_GOOD, "%s: %s = %s", n->name, pair->name, pair->value);
+        json_array_append_new(changed, json_pack("{s:o, s:s, s:o}", "node",
+                                                 ls_ctl_json_text(n->name), "option", pair->name,
+                                                 "value", ls_ctl_json_text(pair->value)));
+    }
+    return LS_CTL_OK;
+}
+
+static bool has_setting(const struct ls_set_request *r)
+{
+    bool found = false;
+
+    for (size_t i = 0; i < r->count; i++) {
+        found = found || (ls_provider_option_find(r->pairs[i].name)->flags & LS_OPT_TRIGGER) == 0;
+    }
+    return found;
+}
+
+static enum ls_ctl_exit running_on(struct ls_ctl_node **nodes, size_t count,
+                                   const struct ls_set_request *r)
+{
+    enum ls_ctl_exit code = LS_CTL_OK;
+
+    for (size_t i = 0; i < count; i++) {
+        if (nodes[i]->provider == LS_CTL_NO_PROVIDER) {
+            return ls_ctl_fail(LS_CTL_FAILED, "%s has no wsrep provider", nodes[i]->name);
+        }
+    }
+    json_t *changed = json_array();
+    for (size_t i = 0; i < count && code == LS_CTL_OK; i++) {
+        code = set_on(nodes[i], r, changed);
+    }
+    if (code != LS_CTL_OK) {
+        json_decref(changed);
+        return code;
+    }
+    if (has_setting(r)) {
+        ls_ctl_say(LS_CTL_PLAIN,
+                   "This setting lasts until the node restarts. To keep it, add it to "
+                   "wsrep_provider_options in the option file.");
+    }
+    ls_ctl_print_json(json_pack("{s:o}", "changed", changed));
+    return LS_CTL_OK;
+}
+
+/* ---- the command ---- */
 
 static bool all, temporary, list, reset, start_options;
 
@@ -67,7 +150,7 @@ static enum ls_ctl_exit set_everywhere(const struct ls_set_request *r, bool may_
         return ls_set_store(&c, r);
     }
     warn_of_missing(&c);
-    return ls_set_running_on(c.nodes, c.count, r);
+    return running_on(c.nodes, c.count, r);
 }
 
 static enum ls_ctl_exit set_running(const struct ls_set_request *r, bool may_share)
@@ -81,7 +164,7 @@ static enum ls_ctl_exit set_running(const struct ls_set_request *r, bool may_sha
         return set_everywhere(r, may_share);
     }
     LS_AUTO_NODE struct ls_ctl_node *n = ls_ctl_open_first();
-    return n != NULL ? ls_set_running_on(&n, 1, r) : LS_CTL_FAILED;
+    return n != NULL ? running_on(&n, 1, r) : LS_CTL_FAILED;
 }
 
 /* Only a server knows whether an unlisted name is a misspelt one. */

@@ -30,7 +30,7 @@ char *ls_lab_missing(struct ls_lab *l);
 char *ls_lab_missing_for(const char *list, const char *guarantee);
 
 /* Each ls_lab_check_NAME() tests the guarantee of that name on the running cluster, and leaves its
- * verdict in `l`. The first two are in checks_unpatched.c. */
+ * verdict in `l`. */
 void ls_lab_check_unpatched(struct ls_lab *l);
 /* Checks what must hold whichever patches the nodes have: keys, DDL, writes on each node, and a
  * crash of all. */
@@ -45,6 +45,7 @@ void ls_lab_check_deadlock(struct ls_lab *l);
 void ls_lab_check_lock_retry(struct ls_lab *l);
 void ls_lab_check_streams(struct ls_lab *l);
 void ls_lab_check_waits(struct ls_lab *l);
+void ls_lab_check_local_writes(struct ls_lab *l);
 
 /* checks_ddl.c */
 void ls_lab_check_refused_ddl(struct ls_lab *l);
@@ -55,29 +56,15 @@ void ls_lab_check_digests(struct ls_lab *l);
 void ls_lab_check_purge(struct ls_lab *l);
 void ls_lab_check_triggers(struct ls_lab *l);
 void ls_lab_check_alter(struct ls_lab *l);
-
-/* checks_build.c */
 void ls_lab_check_build_ahead(struct ls_lab *l);
 
-/* checks_locks.c */
+/* checks_transparent.c */
 void ls_lab_check_locks(struct ls_lab *l);
 void ls_lab_check_locking_reads(struct ls_lab *l);
-
-/* checks_ids.c */
 void ls_lab_check_ids(struct ls_lab *l);
-/* Turns cluster.transparent on, and waits for all nodes. Such a check ends its cluster. */
-void ls_lab_make_transparent(struct ls_lab *l);
-
-/* checks_objects.c */
-void ls_lab_check_local_writes(struct ls_lab *l);
 void ls_lab_check_tables(struct ls_lab *l);
 void ls_lab_check_events(struct ls_lab *l);
-
-/* checks_sequences.c */
 void ls_lab_check_sequences(struct ls_lab *l);
-
-/* checks_redo.c */
-void ls_lab_check_redo(struct ls_lab *l);
 
 /* checks_faults.c */
 /* Kills all nodes, and waits until they have formed their cluster again. */
@@ -90,5 +77,6 @@ void ls_lab_check_durability(struct ls_lab *l);
 void ls_lab_check_binlog(struct ls_lab *l);
 void ls_lab_check_single_sync(struct ls_lab *l);
 void ls_lab_check_gtid(struct ls_lab *l);
+void ls_lab_check_redo(struct ls_lab *l);
 
 #endif

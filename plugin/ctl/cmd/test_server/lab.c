@@ -3,8 +3,8 @@
 #include "plugin/ctl/cmd/test_server/lab.h"
 
 #include "plugin/ctl/cli/interrupt.h"
+#include "plugin/ctl/os/child.h"
 #include "plugin/ctl/os/folder.h"
-#include "plugin/ctl/os/offspring.h"
 #include "wsrep/os/clock.h"
 #include "wsrep/os/file.h"
 #include "wsrep/os/listen.h"

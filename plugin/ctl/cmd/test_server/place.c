@@ -2,10 +2,10 @@
 #include "plugin/ctl/cmd/test_server/place.h"
 
 #include "plugin/ctl/cli/interrupt.h"
-#include "plugin/ctl/cli/server_version.h"
+#include "plugin/ctl/cli/server_facts.h"
 #include "plugin/ctl/cluster/wait.h"
+#include "plugin/ctl/os/child.h"
 #include "plugin/ctl/os/folder.h"
-#include "plugin/ctl/os/offspring.h"
 #include "plugin/records/checked_build.h"
 #include "wsrep/os/file.h"
 #include "wsrep/os/link.h"

@@ -8,7 +8,7 @@
 
 #include "plugin/ctl/cli/text.h"
 #include "plugin/ctl/host/argv.h"
-#include "plugin/ctl/host/temp_server.h"
+#include "plugin/ctl/host/service.h"
 
 struct ls_place {
     char *dir;       /* needs no quoting; `base` in it has links to the server's directories */

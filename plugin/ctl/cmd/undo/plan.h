@@ -66,7 +66,7 @@ struct ls_undo_plan {
     json_t *refusals, *warnings; /* strings */
     json_t *sessions;            /* the first few: node, connection, transaction_count, first_seqno,
                                     first_statement */
-    json_t *copies; /* for duplicates.c: a row's name, and how many more of it there are since */
+    json_t *copies; /* for reverse.c: a row's name, and how many more of it there are since */
     bool ignores_cascades;
     int64_t checked_seqno; /* the checks have seen the DDL up to here */
     struct ls_undo_conflicts conflicts;

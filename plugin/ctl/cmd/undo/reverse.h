@@ -14,4 +14,14 @@
 enum ls_rc ls_undo_reverse(struct ls_undo_plan *p, struct ls_ctl_node *n,
                            struct ls_ctl_node *reader, struct ls_error *err);
 
+/* ---- equal rows ---- */
+
+/* Equal rows of a table without a key cannot be told apart. If one of them is gone since, by an
+ * earlier undo or by a client, those that are left may be older than the transaction. Only the log
+ * shows that. */
+
+/* Counts in p->copies what the cluster has committed by now. The checks must have passed. */
+enum ls_rc ls_undo_duplicates_count(struct ls_undo_plan *p, const struct ls_source *source,
+                                    struct ls_schema *schema, struct ls_error *err);
+
 #endif

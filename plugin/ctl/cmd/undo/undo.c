@@ -5,7 +5,6 @@
 #include "plugin/ctl/cluster/binlog_statement.h"
 #include "plugin/ctl/cmd/undo/checks.h"
 #include "plugin/ctl/cmd/undo/conflicts.h"
-#include "plugin/ctl/cmd/undo/duplicates.h"
 #include "plugin/ctl/cmd/undo/reverse.h"
 #include "plugin/ctl/schema/name_case.h"
 
