@@ -1,7 +1,7 @@
 /* See blocks.h. */
 #include "plugin/ctl/archive/store/blocks.h"
 
-#include "plugin/ctl/archive/bucket/stream.h"
+#include "plugin/ctl/archive/bucket/parts.h"
 #include "plugin/ctl/archive/store/catalog.h"
 #include "wsrep/os/file.h"
 #include "wsrep/os/scratch.h"
@@ -30,13 +30,12 @@ static enum ls_rc place_hashes(const struct ls_backup *b, const struct ls_blocks
 {
     size_t last = ls_catalog_layers(b) - 1, got = 0;
     LS_AUTO char *stem = ls_catalog_name(b, last, "blocks");
-    LS_AUTO_BY(ls_stream_close)
-    struct ls_stream_reader r =
-        ls_stream_open(b->bucket, stem, ls_catalog_parts(b, last, "blocks"));
+    LS_AUTO_BY(ls_parts_close)
+    struct ls_parts_reader r = ls_parts_open(b->bucket, stem, ls_catalog_parts(b, last, "blocks"));
     struct ls_block block;
     enum ls_rc rc;
 
-    while ((rc = ls_stream_read(&r, &block, sizeof(block), &got, err)) == LS_OK && got > 0) {
+    while ((rc = ls_parts_read(&r, &block, sizeof(block), &got, err)) == LS_OK && got > 0) {
         const json_t *file = json_array_get(by_number, block.file);
 
         if (got < sizeof(block) || ls_ctl_json_number(file, "number", -1) != block.file ||

@@ -2,7 +2,7 @@
 #include "plugin/ctl/archive/store/catalog.h"
 
 #include "plugin/ctl/archive/bucket/driver.h"
-#include "plugin/ctl/archive/bucket/stream.h"
+#include "plugin/ctl/archive/bucket/parts.h"
 #include "plugin/ctl/cli/output.h"
 #include "wsrep/base/alloc.h"
 
@@ -259,10 +259,9 @@ static bool count_object(void *ctx, const char *name, uint64_t size)
     const char *start = name + strlen(LS_CATALOG_DATA), *object = start + strcspn(start, "/");
     LS_AUTO char *folder = ls_ctl_format("%.*s", (int)(object - start), start);
     json_t *entry = json_object_get(c->survey, folder);
-    LS_AUTO char *part =
-        ls_stream_part_name("/stream", (uint64_t)ls_ctl_json_number(entry, "stream", 0));
+    LS_AUTO char *part = ls_parts_name("/stream", (uint64_t)ls_ctl_json_number(entry, "stream", 0));
     LS_AUTO char *blocks =
-        ls_stream_part_name("/blocks", (uint64_t)ls_ctl_json_number(entry, "blocks", 0));
+        ls_parts_name("/blocks", (uint64_t)ls_ctl_json_number(entry, "blocks", 0));
 
     if (entry != NULL && strcmp(object, part) == 0) {
         add(entry, "stream", 1);
@@ -344,7 +343,7 @@ enum ls_rc ls_layers_check(const json_t *survey, const struct ls_backup *b, stru
 
         if (found < ls_catalog_parts(b, i, "stream")) {
             LS_AUTO char *stem = ls_catalog_name(b, i, "stream");
-            LS_AUTO char *name = ls_stream_part_name(stem, found);
+            LS_AUTO char *name = ls_parts_name(stem, found);
 
             return ls_error_set(err, LS_E_CORRUPT, "%s/%s is missing", ls_bucket_url(b->bucket),
                                 name);

@@ -201,10 +201,10 @@ static enum ls_rc read_inline(void *ctx, void *out, size_t size, struct ls_error
 
 static enum ls_rc read_large(void *ctx, void *out, size_t size, struct ls_error *err)
 {
-    struct ls_stream_reader *r = ctx;
+    struct ls_parts_reader *r = ctx;
     size_t got = 0;
 
-    LS_TRY(ls_stream_read(r, out, size, &got, err));
+    LS_TRY(ls_parts_read(r, out, size, &got, err));
     return got < size ? ls_error_set(err, LS_E_CORRUPT, "%s is cut short", r->stem) : LS_OK;
 }
 
@@ -223,9 +223,9 @@ static enum ls_rc copy_entry(struct ls_mirror *m, struct ls_log_copy *copy,
     }
     LS_TRY(ls_disk_check_space(m->dir, e->size, err));
     LS_AUTO char *stem = ls_piece_payload_stem(m->timeline, e);
-    LS_AUTO_BY(ls_stream_close)
-    struct ls_stream_reader large = ls_stream_open(
-        m->bucket, stem, (e->size + LS_STREAM_PART_BYTES - 1) / LS_STREAM_PART_BYTES);
+    LS_AUTO_BY(ls_parts_close)
+    struct ls_parts_reader large =
+        ls_parts_open(m->bucket, stem, (e->size + LS_PART_BYTES - 1) / LS_PART_BYTES);
     origin.read = read_large;
     origin.ctx = &large;
     /* A failure must not take the earlier entries along. */

@@ -49,8 +49,8 @@ enum ls_rc ls_pack_open(struct ls_pack *p, struct ls_backup *b, const struct ls_
                           .folders = json_object()};
     p->stream_stem = ls_ctl_format("data/%s/stream", p->folder);
     p->blocks_stem = ls_ctl_format("data/%s/blocks", p->folder);
-    p->stream = (struct ls_stream_writer){.pool = p->pool, .stem = p->stream_stem};
-    p->blocks = (struct ls_stream_writer){.pool = p->pool, .stem = p->blocks_stem};
+    p->stream = (struct ls_parts_writer){.pool = p->pool, .stem = p->stream_stem};
+    p->blocks = (struct ls_parts_writer){.pool = p->pool, .stem = p->blocks_stem};
     return base != NULL ? take_base(p, base, err) : LS_OK;
 }
 
@@ -76,7 +76,7 @@ static json_t *track(struct ls_pack *p, const char *path)
 static enum ls_rc write_head(struct ls_pack *p, const struct ls_xb_chunk *c, struct ls_error *err)
 {
     ls_xb_encode(c, &p->head);
-    return ls_stream_write(&p->stream, p->head.text, p->head.size, err);
+    return ls_parts_write(&p->stream, p->head.text, p->head.size, err);
 }
 
 /* p->block has `size` bytes of the file, which do not cross the end of a block. */
@@ -91,7 +91,7 @@ static enum ls_rc take_block(struct ls_pack *p, json_t *file, const struct ls_xb
                                  (uint32_t)(offset / LS_BLOCK_BYTES),
                                  ls_hash128_of(p->block, size)};
 
-        LS_TRY(ls_stream_write(&p->blocks, &block, sizeof(block), err));
+        LS_TRY(ls_parts_write(&p->blocks, &block, sizeof(block), err));
         if (ls_blocks_have(&p->base, c->path, &block)) {
             return LS_OK;
         }
@@ -104,7 +104,7 @@ static enum ls_rc take_block(struct ls_pack *p, json_t *file, const struct ls_xb
         piece.crc = (uint32_t)crc32_z(0, p->block, size);
         LS_TRY(write_head(p, &piece, err));
     }
-    return ls_stream_write(&p->stream, p->block, size, err);
+    return ls_parts_write(&p->stream, p->block, size, err);
 }
 
 static struct ls_ctl_buf *note_for(struct ls_pack *p, const char *path)
@@ -132,7 +132,7 @@ static enum ls_rc take_payload(struct ls_pack *p, const struct ls_xb_source *sou
         size = end - at < size ? (size_t)(end - at) : size;
         LS_TRY(ls_xb_read(source, p->block, size, err));
         LS_TRY(file != NULL ? take_block(p, file, c, at, size, err)
-                            : ls_stream_write(&p->stream, p->block, size, err));
+                            : ls_parts_write(&p->stream, p->block, size, err));
         if (note != NULL) {
             ls_ctl_buf_bytes(note, p->block, size);
         }
@@ -192,9 +192,9 @@ enum ls_rc ls_pack_take(struct ls_pack *p, const struct ls_xb_source *source,
 enum ls_rc ls_pack_finish(struct ls_pack *p, struct ls_error *err)
 {
     LS_AUTO char *files = ls_ctl_format("data/%s/files", p->folder);
-    enum ls_rc rc = ls_stream_finish(&p->stream, err);
+    enum ls_rc rc = ls_parts_finish(&p->stream, err);
 
-    rc = rc != LS_OK ? rc : ls_stream_finish(&p->blocks, err);
+    rc = rc != LS_OK ? rc : ls_parts_finish(&p->blocks, err);
     rc = rc != LS_OK ? rc : ls_pool_drain(p->pool, err);
     rc = rc != LS_OK ? rc : ls_bucket_put_json(p->backup->bucket, files, p->files, err);
     json_array_append_new(p->layers, json_pack("{s:s, s:I, s:I}", "folder", p->folder, "stream",
@@ -222,8 +222,8 @@ void ls_pack_close(struct ls_pack *p, bool discard)
         (void)ls_pool_delete_all(brief, folder, NULL, &ignored);
         ls_bucket_close(brief);
     }
-    ls_stream_writer_free(&p->stream);
-    ls_stream_writer_free(&p->blocks);
+    ls_parts_writer_free(&p->stream);
+    ls_parts_writer_free(&p->blocks);
     ls_blocks_free(&p->base);
     ls_ctl_buf_free(&p->galera);
     ls_ctl_buf_free(&p->info);
@@ -248,7 +248,7 @@ struct unpack {
     const char *dir;
     json_t *files;
     size_t layer;
-    struct ls_stream_reader stream;
+    struct ls_parts_reader stream;
     int64_t done, total;
     char *path; /* of the open file */
     int fd;
@@ -263,7 +263,7 @@ static enum ls_rc read_stream(void *ctx, void *out, size_t size, size_t *got, st
     u->done += (int64_t)size;
     ls_ctl_progress(u->done, u->total, "bytes", "%s the backup",
                     u->dir != NULL ? "Fetching" : "Checking");
-    return ls_stream_read(&u->stream, out, size, got, err);
+    return ls_parts_read(&u->stream, out, size, got, err);
 }
 
 static void close_file(struct unpack *u)
@@ -364,14 +364,14 @@ static enum ls_rc take_layer(struct unpack *u, struct ls_error *err)
     enum ls_rc rc;
 
     u->stream =
-        ls_stream_open(u->backup->bucket, stem, ls_catalog_parts(u->backup, u->layer, "stream"));
+        ls_parts_open(u->backup->bucket, stem, ls_catalog_parts(u->backup, u->layer, "stream"));
     while ((rc = ls_xb_next(&(struct ls_xb_source){read_stream, u}, &chunk, err)) == LS_OK) {
         if ((rc = unpack_chunk(u, &chunk, err)) != LS_OK) {
             rc = rc == LS_E_NOTFOUND ? LS_E_IO : rc;
             break;
         }
     }
-    ls_stream_close(&u->stream);
+    ls_parts_close(&u->stream);
     return rc == LS_E_NOTFOUND ? LS_OK : rc;
 }
 
@@ -416,7 +416,7 @@ enum ls_rc ls_unpack(const struct ls_backup *b, const char *dir, struct ls_error
     u->dir = dir;
     u->fd = -1;
     for (size_t i = 0; i < ls_catalog_layers(b); i++) {
-        u->total += (int64_t)(ls_catalog_parts(b, i, "stream") * LS_STREAM_PART_BYTES);
+        u->total += (int64_t)(ls_catalog_parts(b, i, "stream") * LS_PART_BYTES);
     }
     enum ls_rc rc = ls_blocks_read_files(b, &u->files, err);
     for (; rc == LS_OK && u->layer < ls_catalog_layers(b); u->layer++) {

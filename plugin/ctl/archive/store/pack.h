@@ -4,7 +4,7 @@
 #ifndef LS_CTL_ARCHIVE_STORE_PACK_H
 #define LS_CTL_ARCHIVE_STORE_PACK_H
 
-#include "plugin/ctl/archive/bucket/stream.h"
+#include "plugin/ctl/archive/bucket/parts.h"
 #include "plugin/ctl/archive/store/blocks.h"
 #include "plugin/ctl/archive/store/store.h"
 #include "plugin/ctl/archive/store/xbstream.h"
@@ -13,7 +13,7 @@ struct ls_pack {
     struct ls_backup *backup;
     struct ls_blocks base;
     struct ls_pool *pool;
-    struct ls_stream_writer stream, blocks;
+    struct ls_parts_writer stream, blocks;
     char *folder, *stream_stem, *blocks_stem;
     json_t *layers, *files;
     json_t *folders;                /* its keys are those of the databases */

@@ -10,10 +10,10 @@
 #define LS_CTL_ARCHIVE_STORE_PIECES_H
 
 #include "gcomm/log/reader.h"
-#include "plugin/ctl/archive/bucket/stream.h"
+#include "plugin/ctl/archive/bucket/parts.h"
 #include "wsrep/base/cursor.h"
 
-#define LS_PIECE_BYTES LS_STREAM_PART_BYTES
+#define LS_PIECE_BYTES LS_PART_BYTES
 
 /* What its name says. */
 struct ls_piece_id {

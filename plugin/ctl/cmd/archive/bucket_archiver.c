@@ -235,7 +235,7 @@ static enum ls_rc attach(struct shipper *s, struct ls_error *err)
 
 /* Into the buffer, or else into the stream. */
 static enum ls_rc read_payload(struct shipper *s, struct ls_ctl_buf *buffer,
-                               struct ls_stream_writer *stream, struct ls_error *err)
+                               struct ls_parts_writer *stream, struct ls_error *err)
 {
     uint8_t block[BLOCK_BYTES];
     enum ls_rc rc = LS_OK;
@@ -244,7 +244,7 @@ static enum ls_rc read_payload(struct shipper *s, struct ls_ctl_buf *buffer,
         size_t size = left < sizeof(block) ? left : sizeof(block);
 
         if ((rc = ls_log_reader_read(s->reader, block, size, err)) == LS_OK && buffer == NULL) {
-            rc = ls_stream_write(stream, block, size, err);
+            rc = ls_parts_write(stream, block, size, err);
         } else if (rc == LS_OK) {
             ls_ctl_buf_bytes(buffer, block, size);
         }
@@ -297,13 +297,13 @@ static enum ls_rc follow(struct shipper *s, struct ls_error *err)
 static enum ls_rc store_payload(struct shipper *s, struct ls_error *err)
 {
     LS_AUTO char *stem = ls_piece_payload_stem(s->timeline, &s->next);
-    struct ls_stream_writer stream = {.pool = ls_pool_create(s->bucket), .stem = stem};
+    struct ls_parts_writer stream = {.pool = ls_pool_create(s->bucket), .stem = stem};
     enum ls_rc rc = read_payload(s, NULL, &stream, err);
 
-    rc = rc != LS_OK ? rc : ls_stream_finish(&stream, err);
+    rc = rc != LS_OK ? rc : ls_parts_finish(&stream, err);
     rc = rc != LS_OK ? rc : ls_pool_drain(stream.pool, err);
     ls_pool_destroy(stream.pool);
-    ls_stream_writer_free(&stream);
+    ls_parts_writer_free(&stream);
     return rc;
 }
 

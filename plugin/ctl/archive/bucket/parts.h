@@ -1,16 +1,16 @@
 /* Bytes of any length as the objects STEM.00000000, STEM.00000001 and so on. */
-#ifndef LS_CTL_ARCHIVE_BUCKET_STREAM_H
-#define LS_CTL_ARCHIVE_BUCKET_STREAM_H
+#ifndef LS_CTL_ARCHIVE_BUCKET_PARTS_H
+#define LS_CTL_ARCHIVE_BUCKET_PARTS_H
 
 #include "plugin/ctl/archive/bucket/request_pool.h"
 
-#define LS_STREAM_PART_BYTES ((size_t)8 << 20)
+#define LS_PART_BYTES ((size_t)8 << 20)
 
 /* For free(). */
-char *ls_stream_part_name(const char *stem, uint64_t number);
+char *ls_parts_name(const char *stem, uint64_t number);
 
 /* The caller sets the first three, and the rest to zero. Writers may share a pool. */
-struct ls_stream_writer {
+struct ls_parts_writer {
     struct ls_pool *pool;
     const char *stem;
     /* Asked while the store keeps the writer waiting; may be NULL. With a true, the part goes into
@@ -26,13 +26,13 @@ struct ls_stream_writer {
     size_t spilled_count;
 };
 
-enum ls_rc ls_stream_write(struct ls_stream_writer *w, const void *data, size_t size,
+enum ls_rc ls_parts_write(struct ls_parts_writer *w, const void *data, size_t size,
                            struct ls_error *err);
 /* Starts the last requests; the stream is stored once the pool is drained. */
-enum ls_rc ls_stream_finish(struct ls_stream_writer *w, struct ls_error *err);
-void ls_stream_writer_free(struct ls_stream_writer *w);
+enum ls_rc ls_parts_finish(struct ls_parts_writer *w, struct ls_error *err);
+void ls_parts_writer_free(struct ls_parts_writer *w);
 
-struct ls_stream_reader {
+struct ls_parts_reader {
     struct ls_pool *pool;
     char *stem;
     uint64_t parts, requested;
@@ -40,10 +40,10 @@ struct ls_stream_reader {
     size_t at;
 };
 
-struct ls_stream_reader ls_stream_open(const struct ls_bucket *b, const char *stem, uint64_t parts);
+struct ls_parts_reader ls_parts_open(const struct ls_bucket *b, const char *stem, uint64_t parts);
 /* *got is less than size only at the end. A missing part is LS_E_CORRUPT. */
-enum ls_rc ls_stream_read(struct ls_stream_reader *r, void *out, size_t size, size_t *got,
+enum ls_rc ls_parts_read(struct ls_parts_reader *r, void *out, size_t size, size_t *got,
                           struct ls_error *err);
-void ls_stream_close(struct ls_stream_reader *r);
+void ls_parts_close(struct ls_parts_reader *r);
 
 #endif

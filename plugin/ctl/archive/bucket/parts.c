@@ -1,5 +1,5 @@
-/* See stream.h. */
-#include "plugin/ctl/archive/bucket/stream.h"
+/* See parts.h. */
+#include "plugin/ctl/archive/bucket/parts.h"
 
 #include "plugin/ctl/cli/text.h"
 #include "plugin/ctl/host/disk_space.h"
@@ -15,14 +15,14 @@
 #define ASK_US 20000
 #define SPILL "the temporary file of the upload"
 
-char *ls_stream_part_name(const char *stem, uint64_t number)
+char *ls_parts_name(const char *stem, uint64_t number)
 {
     return ls_ctl_format("%s.%08" PRIu64, stem, number);
 }
 
 /* ---- writing ---- */
 
-static enum ls_rc spill(struct ls_stream_writer *w, struct ls_error *err)
+static enum ls_rc spill(struct ls_parts_writer *w, struct ls_error *err)
 {
     enum ls_rc rc = LS_OK;
 
@@ -34,7 +34,7 @@ static enum ls_rc spill(struct ls_stream_writer *w, struct ls_error *err)
     rc = rc != LS_OK ? rc : ls_disk_check_space(w->spill_dir, w->part.size, err);
     rc = rc != LS_OK ? rc
                      : ls_file_write_at(w->spill, w->part.text, w->part.size,
-                                        w->spilled_count * LS_STREAM_PART_BYTES, SPILL, err);
+                                        w->spilled_count * LS_PART_BYTES, SPILL, err);
     if (rc != LS_OK) {
         return ls_error_wrap(err, rc, "the store is too slow, and TMPDIR cannot buffer the upload");
     }
@@ -46,23 +46,23 @@ static enum ls_rc spill(struct ls_stream_writer *w, struct ls_error *err)
 
 /* The order of uploads is free. The last in the file goes first, so that its place is used again.
  */
-static enum ls_rc send_spilled(struct ls_stream_writer *w, struct ls_error *err)
+static enum ls_rc send_spilled(struct ls_parts_writer *w, struct ls_error *err)
 {
-    LS_AUTO_BUF struct ls_ctl_buf part = {.text = ls_alloc(LS_STREAM_PART_BYTES + 1),
-                                          .capacity = LS_STREAM_PART_BYTES + 1};
+    LS_AUTO_BUF struct ls_ctl_buf part = {.text = ls_alloc(LS_PART_BYTES + 1),
+                                          .capacity = LS_PART_BYTES + 1};
     size_t last = --w->spilled_count;
 
-    LS_TRY(ls_file_read_at(w->spill, part.text, LS_STREAM_PART_BYTES, last * LS_STREAM_PART_BYTES,
+    LS_TRY(ls_file_read_at(w->spill, part.text, LS_PART_BYTES, last * LS_PART_BYTES,
                            &part.size, SPILL, err));
-    if (part.size < LS_STREAM_PART_BYTES) {
+    if (part.size < LS_PART_BYTES) {
         return ls_error_set(err, LS_E_IO, SPILL " was cut short");
     }
-    ls_pool_start(w->pool, LS_POOL_PUT, ls_stream_part_name(w->stem, w->spilled[last]), &part);
+    ls_pool_start(w->pool, LS_POOL_PUT, ls_parts_name(w->stem, w->spilled[last]), &part);
     return LS_OK;
 }
 
 /* Sends the spilled parts first, and then the one at hand unless it is empty. */
-static enum ls_rc send_part(struct ls_stream_writer *w, struct ls_error *err)
+static enum ls_rc send_part(struct ls_parts_writer *w, struct ls_error *err)
 {
     while (w->part.size > 0 || w->spilled_count > 0) {
         bool full = ls_pool_is_full(w->pool);
@@ -73,7 +73,7 @@ static enum ls_rc send_part(struct ls_stream_writer *w, struct ls_error *err)
         } else if (!full && w->spilled_count > 0) {
             LS_TRY(send_spilled(w, err));
         } else if (!full) {
-            ls_pool_start(w->pool, LS_POOL_PUT, ls_stream_part_name(w->stem, w->parts++), &w->part);
+            ls_pool_start(w->pool, LS_POOL_PUT, ls_parts_name(w->stem, w->parts++), &w->part);
         } else if (w->must_not_wait(w->ctx)) {
             return spill(w, err);
         } else {
@@ -83,11 +83,11 @@ static enum ls_rc send_part(struct ls_stream_writer *w, struct ls_error *err)
     return LS_OK;
 }
 
-enum ls_rc ls_stream_write(struct ls_stream_writer *w, const void *data, size_t size,
+enum ls_rc ls_parts_write(struct ls_parts_writer *w, const void *data, size_t size,
                            struct ls_error *err)
 {
     for (size_t done = 0; done < size;) {
-        size_t room = LS_STREAM_PART_BYTES - w->part.size;
+        size_t room = LS_PART_BYTES - w->part.size;
         size_t piece = size - done < room ? size - done : room;
 
         ls_ctl_buf_bytes(&w->part, (const char *)data + done, piece);
@@ -97,13 +97,13 @@ enum ls_rc ls_stream_write(struct ls_stream_writer *w, const void *data, size_t 
     return LS_OK;
 }
 
-enum ls_rc ls_stream_finish(struct ls_stream_writer *w, struct ls_error *err)
+enum ls_rc ls_parts_finish(struct ls_parts_writer *w, struct ls_error *err)
 {
     w->must_not_wait = NULL;
     return send_part(w, err);
 }
 
-void ls_stream_writer_free(struct ls_stream_writer *w)
+void ls_parts_writer_free(struct ls_parts_writer *w)
 {
     if (w->spill_dir != NULL) {
         ls_file_close(w->spill);
@@ -116,20 +116,20 @@ void ls_stream_writer_free(struct ls_stream_writer *w)
 
 /* ---- reading ---- */
 
-struct ls_stream_reader ls_stream_open(const struct ls_bucket *b, const char *stem, uint64_t parts)
+struct ls_parts_reader ls_parts_open(const struct ls_bucket *b, const char *stem, uint64_t parts)
 {
-    return (struct ls_stream_reader){
+    return (struct ls_parts_reader){
         .pool = ls_pool_create(b), .stem = ls_ctl_format("%s", stem), .parts = parts};
 }
 
-static void read_ahead(struct ls_stream_reader *r)
+static void read_ahead(struct ls_parts_reader *r)
 {
     while (r->requested < r->parts && !ls_pool_is_full(r->pool)) {
-        ls_pool_start(r->pool, LS_POOL_GET, ls_stream_part_name(r->stem, r->requested++), NULL);
+        ls_pool_start(r->pool, LS_POOL_GET, ls_parts_name(r->stem, r->requested++), NULL);
     }
 }
 
-enum ls_rc ls_stream_read(struct ls_stream_reader *r, void *out, size_t size, size_t *got,
+enum ls_rc ls_parts_read(struct ls_parts_reader *r, void *out, size_t size, size_t *got,
                           struct ls_error *err)
 {
     for (*got = 0; *got < size;) {
@@ -155,7 +155,7 @@ enum ls_rc ls_stream_read(struct ls_stream_reader *r, void *out, size_t size, si
     return LS_OK;
 }
 
-void ls_stream_close(struct ls_stream_reader *r)
+void ls_parts_close(struct ls_parts_reader *r)
 {
     ls_pool_destroy(r->pool);
     ls_ctl_buf_free(&r->part);
