@@ -10,13 +10,13 @@ add_library(ls_health_token STATIC token.c)
 target_link_libraries(ls_health_token PUBLIC ls_os ls_base)
 
 # What the daemon and the server's plugin share.
-add_library(ls_health STATIC text.c sample.c sampler.c grace.c verdict.c pages.c metrics.c job_metrics.c recorder.c http.c agent.c health.c)
+add_library(ls_health STATIC text.c sample.c sampler.c grace.c verdict.c pages.c metrics.c recorder.c http.c agent.c health.c)
 target_link_libraries(ls_health PUBLIC ls_web ls_health_token ls_problems ls_os ls_base PkgConfig::MICROHTTPD PkgConfig::JANSSON m)
 
 # What the daemon and lockstepctl share.
 add_library(ls_health_probe STATIC probe.c)
 target_link_libraries(ls_health_probe PUBLIC ls_os ls_base PkgConfig::JANSSON PkgConfig::CURL)
 
-add_executable(lockstep-health main.c command.c galera_writer.c members_file.c password.c sql_source.c)
+add_executable(lockstep-health main.c command.c sql_source.c)
 set_target_properties(lockstep-health PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR})
 target_link_libraries(lockstep-health PRIVATE ls_health ls_health_probe ls_service ls_version PkgConfig::MARIADB_CLIENT)

@@ -2,7 +2,7 @@
  */
 #include "plugin/health/sql_source.h"
 
-#include "plugin/health/password.h"
+#include "plugin/health/command.h"
 #include "wsrep/base/logger.h"
 #include "wsrep/os/address.h"
 #include "wsrep/os/file.h"

@@ -5,7 +5,6 @@
 #include "plugin/problems/missing.h"
 #include "plugin/problems/node.h"
 #include "plugin/problems/server.h"
-#include "plugin/problems/split.h"
 #include "plugin/problems/writer.h"
 
 #include <stdio.h>
@@ -13,10 +12,36 @@
 
 #define LAG_WRITE_SETS 8192 /* a node that far behind sends nothing (protocol, section 4) */
 
+/* ---- a split write port ---- */
+
+/* A proxy's write port that leads to more than one node. Reads the members' split_writes. */
+
 static bool is(const json_t *row, const char *flag)
 {
     return json_is_true(json_object_get(row, flag));
 }
+
+/* Adds a warning for each member on which a proxy's clients commit beside the writer. */
+static void problems_of_split(struct ls_problems *p, const json_t *rows)
+{
+    for (size_t i = 0; i < json_array_size(rows); i++) {
+        const json_t *row = json_array_get(rows, i);
+
+        if (is(row, "split_writes") && !is(row, "stale")) {
+            ls_problems_add(p, LS_LEVEL_WARNING, LS_PROBLEM_SPLIT_WRITES,
+                            ls_problems_field(row, "name"),
+                            "takes writes through a proxy, but is not the writer");
+            ls_problems_detail(
+                p, "these clients can get error 1213 and stale reads. To move them, use "
+                   "'lockstepctl drain --close' there, and then 'lockstepctl undrain'. Check that "
+                   "every proxy reaches the writer, and has the file of 'lockstepctl haproxy'. "
+                   "If a client on a proxy's machine writes to this node directly or through the "
+                   "read port, send its writes to the write port");
+        }
+    }
+}
+
+/* ---- the list of members ---- */
 
 static long long number_in(const json_t *row, const char *key)
 {
@@ -173,7 +198,7 @@ void ls_problems_of_members(struct ls_problems *p, const struct ls_facts *f, con
         return;
     }
     ls_problems_of_proxies(p, rows);
-    ls_problems_of_split(p, rows);
+    problems_of_split(p, rows);
     if (ls_facts_is_on(f, "lockstep_members_stale")) {
         ls_problems_add(p, LS_LEVEL_NOTE, LS_PROBLEM_MEMBERS_STALE, f->node,
                         "does not know the state of every member");

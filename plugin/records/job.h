@@ -7,7 +7,7 @@
 #define LS_JOB_OPTION "job.status"
 #define LS_JOB_DATA_MAX 1700
 
-/* The job with what the services of all nodes have tried (plugin/problems/trials.h). */
+/* The job with what the services of all nodes have tried (plugin/problems/jobs.h). */
 #define LS_JOB_TRIALS "trials"
 /* A service that cannot log in must still be able to say so. So root and the server's user may send
  * that value, for this job alone and with a newline, to the socket whose path is the server's plus

@@ -1,4 +1,5 @@
-/* For tcp.c only: the kernel's statistics of a connection. */
+/* For tcp.c only: the kernel's statistics of a connection. They need <linux/tcp.h>, which clashes
+ * with the C library's header in that file. */
 #ifndef LS_OS_TCP_INFO_H
 #define LS_OS_TCP_INFO_H
 

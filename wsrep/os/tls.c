@@ -17,17 +17,25 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <time.h>
 
 #define EXPIRY_WARN_DAYS 30
 #define DAY_S 86400
 #define PASSWORD_MAX 1024
 #define CA_FILE_MAX ((size_t)16 << 20)
 
+/* The certificate that expires first, of this node's own and the CAs in its chain. */
+struct expiry {
+    int64_t at_s; /* Unix time */
+    bool is_ca;   /* it is a CA's certificate */
+    char subject[160];
+};
+
 struct ls_tls {
     struct ls_tls_files files; /* own copies, NULL: not given */
     ls_mutex lock;             /* guards the fields below */
     SSL_CTX *ctx;
-    struct ls_tls_expiry expiry;
+    struct expiry expiry;
     uint64_t loads;
     struct ls_key_lines lines;
     struct ls_key_list anchors;
@@ -240,8 +248,54 @@ static enum ls_rc read_key_lines(const char *ca, struct ls_key_lines *out, struc
                                        invalid, ca);
 }
 
+/* Finds when a node's certificate expires. Open connections survive the expiry, but the first
+ * network fault after it would partition the cluster for good. So the node warns in advance. */
+
+#define CHAIN_MAX 10 /* longer ones are not verified either */
+
+static int64_t expiry_of(const X509 *cert)
+{
+    struct tm tm;
+
+    return ASN1_TIME_to_tm(X509_get0_notAfter(cert), &tm) == 1 ? timegm(&tm) : INT64_MAX;
+}
+
+/* Of several possible issuers (a CA that was renewed with the same key), the one that expires last
+ * counts, as it does in verification. */
+static const X509 *latest_issuer(const STACK_OF(X509) * certs, const X509 *cert, const X509 *best)
+{
+    for (int i = 0; i < sk_X509_num(certs); i++) {
+        X509 *c = sk_X509_value(certs, i);
+        if (X509_check_issued(c, (X509 *)(uintptr_t)cert) == X509_V_OK &&
+            (best == NULL || expiry_of(c) > expiry_of(best))) {
+            best = c;
+        }
+    }
+    return best;
+}
+
+static void find_expiry(SSL_CTX *ctx, struct expiry *out)
+{
+    const X509 *cert = SSL_CTX_get0_certificate(ctx);
+    STACK_OF(X509) *trusted = X509_STORE_get1_all_certs(SSL_CTX_get_cert_store(ctx));
+    STACK_OF(X509) *chain = NULL;
+
+    SSL_CTX_get0_chain_certs(ctx, &chain);
+    *out = (struct expiry){.at_s = INT64_MAX};
+    for (int depth = 0; cert != NULL && depth < CHAIN_MAX; depth++) {
+        const X509 *issuer = latest_issuer(trusted, cert, latest_issuer(chain, cert, NULL));
+        if (expiry_of(cert) < out->at_s) {
+            out->at_s = expiry_of(cert);
+            out->is_ca = depth > 0;
+            X509_NAME_oneline(X509_get_subject_name(cert), out->subject, (int)sizeof(out->subject));
+        }
+        cert = issuer != cert ? issuer : NULL;
+    }
+    sk_X509_pop_free(trusted, X509_free);
+}
+
 /* Logs an expiry on the node that has the file, so that not only its peers report it. */
-static void log_expiry(const struct ls_tls_files *files, const struct ls_tls_expiry *expiry)
+static void log_expiry(const struct ls_tls_files *files, const struct expiry *expiry)
 {
     int64_t left_s = expiry->at_s - ls_clock_wall_ms() / 1000;
     const char *what = expiry->is_ca ? "CA certificate" : "certificate";
@@ -261,9 +315,8 @@ static void log_expiry(const struct ls_tls_files *files, const struct ls_tls_exp
     }
 }
 
-static enum ls_rc load(const struct ls_tls_files *files, SSL_CTX **out,
-                       struct ls_tls_expiry *expiry, struct ls_key_lines *lines,
-                       struct ls_error *err)
+static enum ls_rc load(const struct ls_tls_files *files, SSL_CTX **out, struct expiry *expiry,
+                       struct ls_key_lines *lines, struct ls_error *err)
 {
     const char *const paths[] = {files->key, files->cert, files->ca, files->password_file};
     enum ls_rc rc = LS_OK;
@@ -314,7 +367,7 @@ static enum ls_rc load(const struct ls_tls_files *files, SSL_CTX **out,
                 "with it. Run chmod o= on the file",
                 files->key);
     }
-    ls_tls_find_expiry(ctx, expiry);
+    find_expiry(ctx, expiry);
     log_expiry(files, expiry);
     *out = ctx;
     return LS_OK;
@@ -382,7 +435,7 @@ enum ls_rc ls_tls_reload(struct ls_tls *tls, struct ls_error *err)
 {
     SSL_CTX *ctx;
     SSL_CTX *before;
-    struct ls_tls_expiry expiry;
+    struct expiry expiry;
     struct ls_key_lines lines;
     enum ls_rc rc = load(&tls->files, &ctx, &expiry, &lines, err);
 
@@ -431,7 +484,7 @@ int64_t ls_tls_end_s(struct ls_tls *tls)
 
 void ls_tls_tell_end(struct ls_tls *tls)
 {
-    struct ls_tls_expiry expiry;
+    struct expiry expiry;
 
     ls_mutex_lock(&tls->lock);
     expiry = tls->expiry;

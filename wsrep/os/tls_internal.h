@@ -9,14 +9,6 @@
 
 #define LS_TLS_READ_BUFFER ((size_t)64 << 10) /* ciphertext of one recv() */
 
-/* The certificate that expires first, of this node's own and the CAs in its chain. */
-struct ls_tls_expiry {
-    int64_t at_s; /* Unix time */
-    bool is_ca;   /* it is a CA's certificate */
-    char subject[160];
-};
-void ls_tls_find_expiry(SSL_CTX *ctx, struct ls_tls_expiry *out); /* in tls_expiry.c */
-
 /* A connection with the current certificates; NULL: no memory. */
 SSL *ls_tls_new_ssl(struct ls_tls *tls, struct ls_key_list *anchors);
 /* Replaces OpenSSL's verification of a chain (tls_session.c). */

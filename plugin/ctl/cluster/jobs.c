@@ -3,7 +3,6 @@
 
 #include "plugin/ctl/cli/moment.h"
 #include "plugin/ctl/cluster/facts.h"
-#include "plugin/problems/backup.h"
 #include "plugin/problems/jobs.h"
 #include "plugin/records/job.h"
 #include "wsrep/base/alloc.h"

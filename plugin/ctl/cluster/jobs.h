@@ -5,7 +5,7 @@
 
 #include "plugin/ctl/cluster/cluster.h"
 #include "plugin/ctl/cluster/node.h"
-#include "plugin/problems/trials.h"
+#include "plugin/problems/jobs.h"
 
 /* The node's provider keeps the status of jobs. */
 bool ls_ctl_has_jobs(const struct ls_ctl_node *n);
@@ -56,7 +56,7 @@ bool ls_ctl_obstacle_keep(struct ls_ctl_node *n, int64_t after, int64_t upto);
 
 /* ---- the job "trials" ---- */
 
-/* Posts what a service has found by trying (plugin/problems/trials.h). */
+/* Posts what a service has found by trying (plugin/problems/jobs.h). */
 
 /* Makes the local node's entries as in `texts`, which maps a kind to its text, or to null for no
  * entry. n must have a current status, and needs no connection. Nothing is sent while the entries

@@ -6,7 +6,7 @@
 #include "plugin/ctl/cluster/jobs.h"
 #include "plugin/ctl/cluster/wait.h"
 #include "plugin/ctl/compare/definitions.h"
-#include "plugin/problems/backup.h"
+#include "plugin/problems/jobs.h"
 
 #include <stdio.h>
 #include <string.h>

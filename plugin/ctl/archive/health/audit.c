@@ -4,7 +4,7 @@
 #include "plugin/ctl/archive/health/inventory.h"
 #include "plugin/ctl/archive/store/schedule.h"
 #include "plugin/ctl/cli/moment.h"
-#include "plugin/problems/backup.h"
+#include "plugin/problems/jobs.h"
 #include "plugin/problems/units.h"
 
 #include <stdio.h>

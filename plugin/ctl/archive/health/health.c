@@ -13,7 +13,6 @@
 #include "plugin/ctl/cli/moment.h"
 #include "plugin/ctl/cluster/jobs.h"
 #include "plugin/ctl/cluster/wait.h"
-#include "plugin/problems/backup.h"
 #include "plugin/problems/jobs.h"
 #include "plugin/problems/units.h"
 #include "wsrep/os/clock.h"

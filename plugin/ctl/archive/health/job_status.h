@@ -1,5 +1,5 @@
 /* Tells the cluster how its backups are doing, as the status of jobs (cluster/jobs.h). The rules of
- * plugin/problems/backup.c read them. Only work on the archive of the option files is posted, and a
+ * plugin/problems/jobs.c read them. Only work on the archive of the option files is posted, and a
  * post that fails changes nothing else. */
 #ifndef LS_CTL_ARCHIVE_HEALTH_JOB_STATUS_H
 #define LS_CTL_ARCHIVE_HEALTH_JOB_STATUS_H
@@ -8,7 +8,7 @@
 #include "plugin/ctl/archive/rebuild/ddl_outcomes.h"
 #include "plugin/ctl/cluster/jobs.h"
 #include "plugin/ctl/cluster/node.h"
-#include "plugin/problems/backup.h"
+#include "plugin/problems/jobs.h"
 #include "plugin/records/barrier.h"
 
 /* All zero: it has read nothing. */

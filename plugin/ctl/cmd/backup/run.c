@@ -15,7 +15,7 @@
 #include "plugin/ctl/cluster/members.h"
 #include "plugin/ctl/cmd/backup/backup.h"
 #include "plugin/ctl/cmd/backup/turn.h"
-#include "plugin/problems/backup.h"
+#include "plugin/problems/jobs.h"
 
 #include <stdlib.h>
 #include <string.h>

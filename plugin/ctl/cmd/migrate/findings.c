@@ -18,7 +18,7 @@
 #include "plugin/ctl/host/unpatched_settings.h"
 #include "plugin/ctl/os/pinned.h"
 #include "plugin/ctl/schema/columns.h"
-#include "plugin/problems/backup.h"
+#include "plugin/problems/jobs.h"
 #include "plugin/records/needed_settings.h"
 #include "plugin/records/tested_series.h"
 #include "plugin/sql/init_script.h"

@@ -10,7 +10,6 @@
 #include "plugin/ctl/cluster/scheduled_events.h"
 #include "plugin/ctl/cmd/scrub/trials.h"
 #include "plugin/problems/jobs.h"
-#include "plugin/problems/scrub.h"
 #include "plugin/records/job.h"
 #include "wsrep/os/clock.h"
 

@@ -1,6 +1,6 @@
 /* The trials that the scrub's service makes on every node, since it is the one that always runs:
  * its own logins, the node as a donor, and the health endpoint's token. It posts the results
- * (plugin/problems/trials.h), also while it cannot log in. */
+ * (plugin/problems/jobs.h), also while it cannot log in. */
 #ifndef LS_CTL_CMD_SCRUB_TRIALS_H
 #define LS_CTL_CMD_SCRUB_TRIALS_H
 

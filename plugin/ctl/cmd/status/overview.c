@@ -14,8 +14,6 @@
 #include "plugin/problems/members.h"
 #include "plugin/problems/missing.h"
 #include "plugin/problems/node.h"
-#include "plugin/problems/scrub.h"
-#include "plugin/problems/trials.h"
 #include "plugin/problems/writer.h"
 #include "plugin/records/job.h"
 #include "wsrep/base/alloc.h"
