@@ -3,7 +3,7 @@
 
 #include "wsrep/base/assert.h"
 
-#define DIGEST_SIZE 16 /* the key of a row that has no unique value */
+constexpr size_t DIGEST_SIZE = 16; /* the key of a row that has no unique value */
 
 static unsigned index_number(const struct ls_row_key *key)
 {

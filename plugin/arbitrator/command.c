@@ -18,8 +18,8 @@
 
 #define DEFAULT_GROUP "my_test_cluster"
 #define DEFAULT_NAME "garb"
-#define GROUP_MAX_BYTES 255
-#define SST_MAX_BYTES 4096
+constexpr size_t GROUP_MAX_BYTES = 255;
+constexpr size_t SST_MAX_BYTES = 4096;
 
 const char *argp_program_version = "Lockstep arbitrator " LS_VERSION_LONG;
 
@@ -296,12 +296,12 @@ enum ls_rc ls_arbitrator_command_check(struct ls_arbitrator_command *c, struct l
     fill_defaults(c);
     if (c->group[0] == '\0' || strlen(c->group) > GROUP_MAX_BYTES) {
         return ls_error_set(err, LS_E_INVAL,
-                            "--group must have 1 to %d bytes: give the wsrep_cluster_name of the "
+                            "--group must have 1 to %zu bytes: give the wsrep_cluster_name of the "
                             "data nodes",
                             GROUP_MAX_BYTES);
     }
     if (c->sst != NULL && strlen(c->sst) > SST_MAX_BYTES) {
-        return ls_error_set(err, LS_E_INVAL, "--sst is longer than %d bytes: give method:address",
+        return ls_error_set(err, LS_E_INVAL, "--sst is longer than %zu bytes: give method:address",
                             SST_MAX_BYTES);
     }
     shorten_name(c);

@@ -13,7 +13,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define SST_RETRY_US 1000000
+constexpr int64_t SST_RETRY_US = 1'000'000;
 
 void ls_arbitrator_member_init(struct ls_arbitrator_member *m, struct ls_engine *e)
 {

@@ -18,10 +18,10 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define ACCEPT_MS 1000
-#define SEND_US 1000000
-#define RETRY_US 10000
-#define SILENT_US 3000000 /* members exchange a PING every second */
+constexpr int ACCEPT_MS = 1000;
+constexpr int64_t SEND_US = 1'000'000;
+constexpr int64_t RETRY_US = 10'000;
+constexpr int64_t SILENT_US = 3'000'000; /* members exchange a PING every second */
 
 struct ls_arbitrator_view {
     struct ls_engine *engine;

@@ -4,7 +4,7 @@
 #include <stdlib.h>
 
 #define DIGITS "0123456789"
-#define DAY_S 86400
+constexpr int DAY_S = 86'400;
 
 static void put_big(uint8_t *out, uint64_t value, size_t size)
 {

@@ -6,7 +6,7 @@
 #include <stdlib.h>
 #include <zlib.h>
 
-#define DAY_S 86400
+constexpr int DAY_S = 86'400;
 #define ZLIB_RATIO_MAX 1032
 
 enum ls_value_class ls_column_class(const struct ls_column *c)

@@ -9,7 +9,7 @@
 #include <string.h>
 
 #define BACKLOG 1024
-#define TURN_MS 200
+constexpr int TURN_MS = 200;
 #define LINE_MAX 160
 
 size_t ls_health_agent_line(const struct ls_health_verdict *v, char *out, size_t size)

@@ -4,9 +4,10 @@
 #include <string.h>
 
 /* Samples are at most this far apart, unless the server hangs. A longer hang uses up the grace. */
-#define SAMPLES_US 3000000
-#define ANSWER_US 500000     /* for the answer to reach its client */
-#define LAST_STEP_US 2000000 /* from the end of a build until the node is busy with its DDL */
+constexpr int64_t SAMPLES_US = 3'000'000;
+constexpr int64_t ANSWER_US = 500'000; /* for the answer to reach its client */
+/* From the end of a build until the node is busy with its DDL. */
+constexpr int64_t LAST_STEP_US = 2'000'000;
 
 /* The lease may lapse for a moment, while the cluster still has this node as its writer. */
 static bool has_role(const struct ls_health_sample *s)

@@ -7,7 +7,7 @@
 
 #include <stdatomic.h>
 
-#define LS_HEALTH_GRACE_US 5000000
+constexpr int64_t LS_HEALTH_GRACE_US = 5'000'000;
 /* ON in a sample while a drain waits for transactions (LS_DISABLED_WAIT_BEACON). */
 #define LS_HEALTH_DRAIN_WAITS "drain_waits"
 

@@ -22,7 +22,7 @@
  * copy of those in the same memory. */
 #define HEADER_MAX 65536
 #define IDLE_SECONDS 5
-#define CONNECTION_LIMIT_US 8000000
+constexpr int64_t CONNECTION_LIMIT_US = 8'000'000;
 #define HISTORY_ROUTE "/history"
 #define PLAIN "text/plain; charset=utf-8"
 

@@ -111,7 +111,7 @@ static struct ls_health_source members_file_watch(struct members_file *f,
 
 struct ls_galera_writer;
 
-#define POLL_US 200000
+constexpr int64_t POLL_US = 200'000;
 
 struct ls_galera_writer {
     struct ls_health_source inner;

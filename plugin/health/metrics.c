@@ -23,8 +23,7 @@ enum kind {
 
 /* ---- jobs ---- */
 
-/* The metrics that come from the status of jobs (plugin/problems/jobs.h). Renders fields of the
- * jobs' status as gauges. */
+/* Renders fields of the jobs' status (plugin/problems/jobs.h) as gauges. */
 
 enum job_kind {
     JOB_NUMBER,
@@ -33,7 +32,7 @@ enum job_kind {
 
 static const struct job_row {
     const char *metric, *job, *field;
-    enum job_kind job_kind;
+    enum job_kind kind;
     const char *help;
 } job_rows[] = {
     {"lockstep_backup_age_seconds", "backup", "succeeded", JOB_AGE,

@@ -8,7 +8,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#define INTERVAL_US 3000000
+constexpr int64_t INTERVAL_US = 3'000'000;
 #define RECORDS 301 /* 900 s lie between the first and the last */
 
 struct record {

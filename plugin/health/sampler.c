@@ -9,7 +9,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define IDLE_US 1000000
+constexpr int64_t IDLE_US = 1'000'000;
 
 struct waiter {
     struct waiter *next;

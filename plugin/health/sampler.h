@@ -11,10 +11,10 @@
 #include "plugin/health/sample.h"
 #include "wsrep/base/error.h"
 
-#define LS_HEALTH_FRESH_US 250000
+constexpr int64_t LS_HEALTH_FRESH_US = 250'000;
 /* Less than a new writer waits before it says so (LS_CORE_HOLD_US in
  * gcomm/core/core.h), so that no answer that was kept names the old one beside it. */
-#define LS_HEALTH_WRITER_FRESH_US 100000
+constexpr int64_t LS_HEALTH_WRITER_FRESH_US = 100'000;
 /* ON in a sample that took longer than LS_HEALTH_FRESH_US: by now another server may be the writer.
  */
 #define LS_HEALTH_LATE "late"

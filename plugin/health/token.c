@@ -7,7 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define FILE_MAX_BYTES 4096
+constexpr size_t FILE_MAX_BYTES = 4096;
 
 bool ls_health_token_is_valid(const char *text)
 {

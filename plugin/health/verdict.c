@@ -16,7 +16,7 @@
 
 #define BIT LS_SERVING_BIT
 /* A node that lags by less lets its readers finish. The limit is for pools, which never do. */
-#define READERS_STAY_S 60
+constexpr int READERS_STAY_S = 60;
 
 static const char *text(const struct ls_health_sample *s, const char *name)
 {
@@ -98,7 +98,7 @@ static void find_problems(struct ls_problems *p, const struct ls_health_sample *
     }
     if (ls_health_sample_is_on(s, "lockstep_writer") && ls_health_sample_is_on(s, LS_HEALTH_LATE)) {
         ls_problems_add(p, LS_LEVEL_NOTE, LS_PROBLEM_LATE_ANSWER, f.node,
-                        "took more than %d ms to answer", LS_HEALTH_FRESH_US / 1000);
+                        "took more than %d ms to answer", (int)(LS_HEALTH_FRESH_US / 1000));
         ls_problems_detail(p, "another node may be the writer by now");
     }
 }

@@ -13,7 +13,7 @@ struct ls_health_policy {
 };
 
 #define LS_HEALTH_REASONS 12
-#define LS_HEALTH_REASON_SIZE 320
+constexpr size_t LS_HEALTH_REASON_SIZE = 320;
 
 struct ls_health_verdict {
     bool answers; /* the server does at all */

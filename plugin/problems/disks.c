@@ -11,7 +11,7 @@
 #define GIBIBYTE (1024 * MEBIBYTE)
 #define LOW_SHARE 0.1
 #define LOW_BYTES GIBIBYTE
-#define LOW_S 86400
+constexpr int LOW_S = 86'400;
 /* Both are below what the write-set log leaves free (gcomm/engine/retention.c). */
 #define TIGHT_BYTES (160 * MEBIBYTE)
 #define TIGHT_SHARE 0.33

@@ -10,7 +10,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define MINUTE_S INT64_C(60)
+constexpr int64_t MINUTE_S = 60;
 #define HOUR_S (60 * MINUTE_S)
 #define DAY_S (24 * HOUR_S)
 
@@ -19,8 +19,8 @@
 /* The rules and summaries of the jobs around backups (jobs.h). A backup or a test is late only by a
  * schedule: `every` seconds, `since` a time. */
 
-#define ARCHIVE_LATE_S 30
-#define REFUSAL_LAPSES_S 900 /* three rounds of the timer */
+constexpr int ARCHIVE_LATE_S = 30;
+constexpr int REFUSAL_LAPSES_S = 900; /* three rounds of the timer */
 
 static int64_t number(const json_t *job, const char *field)
 {
@@ -168,8 +168,8 @@ static json_t *summary_of_backup_test(const json_t *job)
  * last proved equal. */
 
 #define PLAIN_LETTERS "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_"
-#define SILENT_S 60
-#define LATE_S 3600 /* beyond two intervals */
+constexpr int SILENT_S = 60;
+constexpr int LATE_S = 3600; /* beyond two intervals */
 
 static bool is_plain(const char *name)
 {
@@ -283,7 +283,7 @@ static json_t *scrub_summary(const json_t *job)
 
 /* ---- trials ---- */
 
-#define LAPSE_S 900 /* three rounds of the backup timer */
+constexpr int LAPSE_S = 900; /* three rounds of the backup timer */
 
 static const struct failure {
     const char *kind;

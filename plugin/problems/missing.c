@@ -12,7 +12,7 @@
 #include <string.h>
 #include <strings.h>
 
-#define ENTRIES_SIZE 1024 /* for a list of entries in a message */
+constexpr size_t ENTRIES_SIZE = 1024; /* for a list of entries in a message */
 
 const char *ls_missing_limit(const struct ls_facts *f)
 {

@@ -9,7 +9,7 @@
 #include <stdlib.h>
 
 #define ENTRY_END "); "
-#define LIST_SIZE 512
+constexpr size_t LIST_SIZE = 512;
 
 void ls_server_row_set(json_t *row, const struct ls_report *report)
 {

@@ -13,7 +13,7 @@
 #include <string.h>
 #include <strings.h>
 
-#define WORD_SIZE 64
+constexpr size_t WORD_SIZE = 64;
 #define VALUE_MAX 2048
 #define KIB 1024.0
 #define MIB (1024 * KIB)

@@ -8,7 +8,7 @@
 #include <string.h>
 #include <strings.h>
 
-#define NAME_SIZE 256
+constexpr size_t NAME_SIZE = 256;
 
 /* ---- columns that are filled ---- */
 

@@ -8,7 +8,7 @@
 #include <string.h>
 #include <strings.h>
 
-#define NAME_SIZE 260
+constexpr size_t NAME_SIZE = 260;
 #define DEPTH_MAX 128
 
 /* Statements whose grammar is not followed here. */

@@ -11,7 +11,7 @@
 #include <string.h>
 #include <strings.h>
 
-#define NAME_SIZE 260
+constexpr size_t NAME_SIZE = 260;
 #define INDEXES_MAX 1024 /* far more than the server takes */
 #define TABLE_KEYS "PRIMARY|UNIQUE|KEY|INDEX"
 #define NO_COLUMNS "CHECK|FULLTEXT|SPATIAL|VECTOR|PERIOD FOR|PARTITION|SYSTEM VERSIONING"

@@ -32,7 +32,7 @@ void *thd_calloc(MYSQL_THD thd, size_t size);
 char *thd_strdup(MYSQL_THD thd, const char *text);
 void my_printf_error(unsigned number, const char *format, unsigned long flags, ...);
 
-#define NAME_SIZE 128
+constexpr size_t NAME_SIZE = 128;
 #define ROWS_MAX (2 * LOCKSTEP_STATUS_VARS + 3 * LOCKSTEP_ROWS_MAX + LS_LOG_ROWS_MAX)
 
 /* The rows that one statement shows. They and their texts are in the statement's memory. */

@@ -8,7 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define MARK_MAX_BYTES 4096
+constexpr size_t MARK_MAX_BYTES = 4096;
 
 static const char *const stages[] = {
     [LS_FIRST_START_CHOSEN] = "This node is to bootstrap a cluster, and needs system tables.\n",

@@ -16,9 +16,9 @@
 #include <strings.h>
 
 #define FILE_NAME "grastate.dat"
-#define MAX_FILE_BYTES 65536 /* ours have 120 bytes; operators add comments */
+constexpr size_t MAX_FILE_BYTES = 65'536; /* ours have 120 bytes; operators add comments */
 
-#define SECTOR_BYTES 512
+constexpr size_t SECTOR_BYTES = 512;
 
 static const struct ls_gtid no_position = {.seqno = LS_SEQNO_UNDEFINED};
 

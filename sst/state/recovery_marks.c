@@ -10,7 +10,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#define MAX_FILE_BYTES 256
+constexpr size_t MAX_FILE_BYTES = 256;
 
 static const char *path_of(const char *dir, enum ls_recovery_mark mark, char path[PATH_MAX])
 {

@@ -8,7 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define PATH_SIZE 4096
+constexpr size_t PATH_SIZE = 4096;
 #define FRM_VERSION_OFFSET 51 /* of the server that has written the definition, as in 101119 */
 #define FRM_TABLE 0xfe        /* the first byte; a view's definition is text */
 

@@ -4,11 +4,11 @@
 #include <stdio.h>
 #include <string.h>
 
-#define LOG_INTERVAL_US 10000000
+constexpr int64_t LOG_INTERVAL_US = 10'000'000;
 #define NEW_SAMPLE_WEIGHT 0.3
 #define LEFT_MAX_S (30 * 86400.0) /* a longer estimate only means that the transfer is stalled */
-#define PRELUDE_BYTES (16 << 20)  /* a script sends little until the copy has begun */
-#define PAUSE_SHARE 0.1           /* of the mean rate, below which a transfer pauses */
+constexpr size_t PRELUDE_BYTES = 16 << 20; /* a script sends little until the copy has begun */
+#define PAUSE_SHARE 0.1                    /* of the mean rate, below which a transfer pauses */
 
 void ls_meter_start(struct ls_meter *m, enum ls_meter_phase phase, int64_t now_us)
 {

@@ -11,8 +11,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define CONNECT_PAUSE_US 50000
-#define HOLD_US 60000000 /* well below the 300 s that the joiner's script waits for a donor */
+constexpr int64_t CONNECT_PAUSE_US = 50'000;
+/* Well below the 300 s that the joiner's script waits for a donor. */
+constexpr int64_t HOLD_US = 60'000'000;
 
 /* A stream's connection. */
 struct local {

@@ -12,7 +12,7 @@
 #include <strings.h>
 
 #define HOST_PORT_SIZE (LS_HOST_SIZE + 16)
-#define VALUE_SIZE 256 /* longer values are only tested for being set */
+constexpr size_t VALUE_SIZE = 256; /* longer values are only tested for being set */
 
 enum ls_script_method ls_script_method_of(const char *name)
 {

@@ -9,8 +9,8 @@
 #include <zstd.h>
 
 #define FRAME_MAX (LS_CHANNEL_HEAD_SIZE + LS_CHANNEL_PAYLOAD_MAX)
-#define ACK_BYTES ((size_t)128 << 10)
-#define CREDIT_BYTES ((size_t)256 << 10)
+constexpr size_t ACK_BYTES = 128 << 10;
+constexpr size_t CREDIT_BYTES = 256 << 10;
 #define SHARE_MIN (2 * CREDIT_BYTES) /* of the window, when many streams share it */
 
 static_assert(ZSTD_COMPRESSBOUND(LS_SESSION_BLOCK) <= LS_CHANNEL_PAYLOAD_MAX, "a block fits");

@@ -13,13 +13,14 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define TICK_US 25000
-#define HEARTBEAT_US 1000000
-#define SILENCE_US 10000000 /* then a new connection is quicker than TCP's retransmissions */
-#define REDIAL_US 100000
-#define REFUSED_US 2000000 /* of refusals in a row end the SST */
-#define BYE_US 2000000     /* for the acknowledgement of BYE, which is only a courtesy */
-#define DRAIN_US 30000000  /* for rsync's processes to exit */
+constexpr int64_t TICK_US = 25'000;
+constexpr int64_t HEARTBEAT_US = 1'000'000;
+/* Then a new connection is quicker than TCP's retransmissions. */
+constexpr int64_t SILENCE_US = 10'000'000;
+constexpr int64_t REDIAL_US = 100'000;
+constexpr int64_t REFUSED_US = 2'000'000; /* of refusals in a row end the SST */
+constexpr int64_t BYE_US = 2'000'000; /* for the acknowledgement of BYE, which is only a courtesy */
+constexpr int64_t DRAIN_US = 30'000'000; /* for rsync's processes to exit */
 #define WRITE_PIECES 32
 
 static bool has_failed(const struct ls_tunnel *t)

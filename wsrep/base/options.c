@@ -11,7 +11,7 @@
 #include <string.h>
 #include <strings.h>
 
-#define PERIOD_MAX_US INT64_C(1000000000000000)
+constexpr int64_t PERIOD_MAX_US = 1'000'000'000'000'000;
 
 struct option {
     const struct ls_option_def *def;

@@ -4,7 +4,7 @@
 #include <limits.h>
 #include <openssl/evp.h>
 
-#define STEP_BYTES ((size_t)3 << 20) /* OpenSSL counts in int; a multiple of 3 gets no padding */
+constexpr size_t STEP_BYTES = 3 << 20; /* OpenSSL counts in int; a multiple of 3 gets no padding */
 
 char *ls_base64_encode(char *out, const uint8_t *bytes, size_t size)
 {

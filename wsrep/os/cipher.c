@@ -13,7 +13,7 @@
 #include <sys/random.h>
 
 #define IDLE_CONTEXTS 4
-#define STEP_BYTES ((size_t)1 << 30) /* OpenSSL counts in int */
+constexpr size_t STEP_BYTES = 1 << 30; /* OpenSSL counts in int */
 
 struct ls_cipher {
     uint8_t key[LS_CIPHER_KEY_BYTES];

@@ -26,7 +26,7 @@
 #define IOV_BATCH 64
 #define ZERO_CHUNK_BYTES (256 * 1024)
 #define LOCK_TRIES 50
-#define LOCK_RETRY_US 20000
+constexpr int64_t LOCK_RETRY_US = 20'000;
 
 enum ls_rc ls_file_open(const char *path, unsigned flags, int *fd, struct ls_error *err)
 {

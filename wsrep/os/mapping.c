@@ -11,7 +11,7 @@
 #include <sys/uio.h>
 #include <unistd.h>
 
-#define BROUGHT_IN_BYTES ((size_t)1 << 20) /* more than the kernel copies in one step */
+constexpr size_t BROUGHT_IN_BYTES = 1 << 20; /* more than the kernel copies in one step */
 
 struct range {
     struct range *next;

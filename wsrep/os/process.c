@@ -21,7 +21,7 @@
 
 #define ANCESTORS_MAX 64
 #define ARGUMENTS_MAX ((size_t)1 << 20)
-#define POLL_MS 100
+constexpr int POLL_MS = 100;
 #define EXIT_NOT_RUN 127 /* as shells report it */
 
 void ls_process_abort(void)

@@ -18,7 +18,7 @@
 #include <string.h>
 #include <sys/mman.h>
 
-#define STEP_BYTES ((size_t)1 << 20)
+constexpr size_t STEP_BYTES = 1 << 20;
 #define GROWING_SPAN ((size_t)3 << 30)
 #define PAGE_ALIGNMENT 4096 /* of every mapping, at least */
 

@@ -630,7 +630,7 @@ const char *ls_tcp_peer_host(const struct ls_tcp *t)
 /* ---- listening ---- */
 
 #define ACCEPTS_PER_TURN 16
-#define ACCEPT_PAUSE_MS 100 /* when descriptors have run out */
+constexpr int ACCEPT_PAUSE_MS = 100; /* when descriptors have run out */
 
 struct ls_tcp_listener {
     uv_poll_t poll; /* first, see ls_loop_free_handle() */

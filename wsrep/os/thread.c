@@ -12,7 +12,7 @@
 #include <time.h>
 #include <unistd.h>
 
-#define LOST_SIGNAL_US 1000000
+constexpr int64_t LOST_SIGNAL_US = 1'000'000;
 
 void ls_mutex_init(ls_mutex *m)
 {

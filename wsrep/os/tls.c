@@ -20,7 +20,7 @@
 #include <time.h>
 
 #define EXPIRY_WARN_DAYS 30
-#define DAY_S 86400
+constexpr int DAY_S = 86'400;
 #define PASSWORD_MAX 1024
 #define CA_FILE_MAX ((size_t)16 << 20)
 

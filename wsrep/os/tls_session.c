@@ -13,7 +13,7 @@
 #include <string.h>
 #include <sys/socket.h>
 
-#define RECORD_BYTES ((size_t)16 << 10) /* RFC 8446, 5.1 */
+constexpr size_t RECORD_BYTES = 16 << 10; /* RFC 8446, 5.1 */
 
 struct ls_tls_session {
     SSL *ssl;

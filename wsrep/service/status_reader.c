@@ -8,7 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define MAX_ANSWER_BYTES (1 << 20)
+constexpr size_t MAX_ANSWER_BYTES = 1 << 20;
 
 enum ls_rc ls_service_read_status(const char *server_socket, bool starting_only, int64_t timeout_us,
                                   void (*fn)(void *ctx, const char *name, const char *value),

@@ -12,7 +12,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#define GRACE_US 1000000
+constexpr int64_t GRACE_US = 1'000'000;
 #define NEVER (INT64_MAX / 2000) /* can still be converted to nanoseconds */
 
 static ls_mutex lock = LS_MUTEX_STATIC;

@@ -10,7 +10,7 @@
 #include <string.h>
 #include <strings.h>
 
-#define DAY_S 86400
+constexpr int DAY_S = 86'400;
 
 int64_t ls_moment_now(void)
 {

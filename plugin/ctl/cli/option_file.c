@@ -17,7 +17,7 @@
 #include <string.h>
 #include <strings.h>
 
-#define MAX_FILE_BYTES (4 << 20)
+constexpr size_t MAX_FILE_BYTES = 4 << 20;
 #define MAX_DEPTH 10
 
 struct ls_ctl_file_choice ls_ctl_file_choice;

@@ -14,8 +14,8 @@
 #include <string.h>
 #include <strings.h>
 
-#define REDRAW_US 200000
-#define PROGRESS_LINE_US 10000000
+constexpr int64_t REDRAW_US = 200'000;
+constexpr int64_t PROGRESS_LINE_US = 10'000'000;
 #define MAX_COLUMNS 16
 #define ERASE_TO_LINE_END "\033[K"
 

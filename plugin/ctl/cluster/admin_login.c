@@ -20,8 +20,8 @@
 #define VERIFY_MARK " verify "
 #define CA_MARK "by-ca "
 #define FILE_HEADING "# The cluster's admin login, from 'lockstepctl admin-login'.\n"
-#define MAX_VIEW_BYTES 65536
-#define RANDOM_BYTES 24
+constexpr size_t MAX_VIEW_BYTES = 65'536;
+constexpr size_t RANDOM_BYTES = 24;
 #define VIEW_TRIES 5
 #define FIRST_VERSION_WITH_PROOF 110400
 

@@ -7,7 +7,7 @@
 #include <string.h>
 #include <strings.h>
 
-#define LINE_BYTES 92
+constexpr size_t LINE_BYTES = 92;
 
 bool ls_doctor_examines(const struct ls_ctl_node *n)
 {

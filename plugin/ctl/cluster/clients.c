@@ -16,14 +16,19 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define POLL_US 200000   /* InnoDB refreshes INNODB_TRX only after 100 ms without a reader */
-#define QUIET_US 2500000 /* HAProxy checks every 2 s by default */
-#define CLOSE_US 5000000 /* the least time that a transaction gets to end */
-#define LEAVE_US 1500000 /* for a client that connects for one request, and would not retry */
-#define REST_US 1000000  /* without a statement: the client is unlikely to send one just now */
-#define HURRY_US 3500000 /* after the move, a shorter rest must do */
-#define GRACE_US 5000000 /* after which a proxy closes a former writer's connections itself */
-#define CATCH_US 1500000 /* after the grace, to find a busy client between two transactions */
+/* InnoDB refreshes INNODB_TRX only after 100 ms without a reader. */
+constexpr int64_t POLL_US = 200'000;
+constexpr int64_t QUIET_US = 2'500'000; /* HAProxy checks every 2 s by default */
+constexpr int64_t CLOSE_US = 5'000'000; /* the least time that a transaction gets to end */
+/* For a client that connects for one request, and would not retry. */
+constexpr int64_t LEAVE_US = 1'500'000;
+/* Without a statement: the client is unlikely to send one just now. */
+constexpr int64_t REST_US = 1'000'000;
+constexpr int64_t HURRY_US = 3'500'000; /* after the move, a shorter rest must do */
+/* After which a proxy closes a former writer's connections itself. */
+constexpr int64_t GRACE_US = 5'000'000;
+/* After the grace, to find a busy client between two transactions. */
+constexpr int64_t CATCH_US = 1'500'000;
 
 /* INNODB_TRX also makes the query fail without the PROCESS privilege, where PROCESSLIST alone would
  * look empty. %d: whether a session on the socket counts while it has a transaction open. */

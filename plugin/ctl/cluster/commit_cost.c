@@ -15,8 +15,8 @@
 
 #define UNKNOWN (-1.0)
 #define SYNCS 9
-#define SYNCS_US 1000000
-#define BLOCK_BYTES 4096
+constexpr int64_t SYNCS_US = 1'000'000;
+constexpr size_t BLOCK_BYTES = 4096;
 #define ROUND_TRIPS 5
 
 static int ascending(const void *a, const void *b)

@@ -15,7 +15,7 @@
 #include <string.h>
 
 #define REPLACE_TRIES 3
-#define SOCKET_US 2000000
+constexpr int64_t SOCKET_US = 2'000'000;
 
 bool ls_ctl_has_jobs(const struct ls_ctl_node *n)
 {

@@ -14,9 +14,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define RENEW_US 3000000
+constexpr int64_t RENEW_US = 3'000'000;
 #define TRUSTED_US (LS_CTL_LEASE_S * INT64_C(1000000) * 2 / 3) /* after a renewal was sent */
-#define RELEASE_US 1000000
+constexpr int64_t RELEASE_US = 1'000'000;
 
 struct ls_ctl_lease {
     MYSQL *mysql;

@@ -9,7 +9,7 @@
 #include "plugin/ctl/cluster/node.h"
 #include "wsrep/base/error.h"
 
-#define LS_CTL_LEASE_S 30
+constexpr int LS_CTL_LEASE_S = 30;
 
 /* Lasts until the node is disconnected. Meanwhile n->mysql must not be used directly, and
  * wait_timeout must stay. False: see n->error. */

@@ -29,7 +29,7 @@
 #include <strings.h>
 #include <sys/param.h>
 
-#define INTERRUPT_CHECK_US 100000
+constexpr int64_t INTERRUPT_CHECK_US = 100'000;
 #define MAX_ACCOUNTS 3
 #define NOT_OF_CLUSTER CR_AUTH_PLUGIN_ERR /* the server lacks a certificate of this cluster */
 
@@ -166,8 +166,8 @@ static void login_secure(MYSQL *mysql, const char *host, const struct login_acco
 
 /* ---- what earlier logins have shown ---- */
 
-#define FIRST_PAUSE_US INT64_C(4000000)
-#define LONGEST_PAUSE_US INT64_C(300000000)
+constexpr int64_t FIRST_PAUSE_US = 4'000'000;
+constexpr int64_t LONGEST_PAUSE_US = 300'000'000;
 
 static ls_mutex lock = LS_MUTEX_STATIC; /* guards the rest */
 static json_t *accepted, *refusals;     /* by address; refusals is NULL without the back-off */

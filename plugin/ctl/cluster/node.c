@@ -26,7 +26,7 @@
 #include <string.h>
 #include <strings.h>
 
-#define STATUS_SOCKET_US 1000000
+constexpr int64_t STATUS_SOCKET_US = 1'000'000;
 #define LOGIN_TRIES 5
 
 struct ls_ctl_node *ls_ctl_node_new(const char *address)

@@ -5,7 +5,7 @@
 #include "plugin/ctl/cluster/facts.h"
 #include "plugin/ctl/cluster/members.h"
 
-#define REQUEST_US 10000000 /* the provider itself waits up to 5 s for the cluster */
+constexpr int64_t REQUEST_US = 10'000'000; /* the provider itself waits up to 5 s for the cluster */
 
 static struct ls_ctl_members expected_by(const struct ls_ctl_node *n)
 {

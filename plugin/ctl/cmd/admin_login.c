@@ -10,8 +10,8 @@
 
 #include <string.h>
 
-#define DDL_TIMEOUT_US 60000000
-#define RETRY_US 500000
+constexpr int64_t DDL_TIMEOUT_US = 60'000'000;
+constexpr int64_t RETRY_US = 500'000;
 
 static struct ls_ctl_admin_request request;
 static const char *file;

@@ -9,8 +9,8 @@
 
 #include <inttypes.h>
 
-#define SPREAD_US 20000000 /* a node repeats each job's status every few seconds */
-#define POLL_US 200000
+constexpr int64_t SPREAD_US = 20'000'000; /* a node repeats each job's status every few seconds */
+constexpr int64_t POLL_US = 200'000;
 
 static int64_t seqno_of(const json_t *commit)
 {

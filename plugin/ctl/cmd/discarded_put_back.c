@@ -16,7 +16,7 @@
 #include <stdlib.h>
 #include <strings.h>
 
-#define KEY_TEXT_BYTES 200
+constexpr int KEY_TEXT_BYTES = 200;
 
 static bool allows_cascades;
 

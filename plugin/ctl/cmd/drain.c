@@ -12,8 +12,8 @@
 
 /* A node that starts with an empty file does not show its drain in wsrep_local_state. */
 #define NOTE "Drained by 'lockstepctl drain'. Run 'lockstepctl undrain'.\n"
-#define POLL_US 200000
-#define REPORT_US 3000000 /* members report once a second whether they are drained */
+constexpr int64_t POLL_US = 200'000;
+constexpr int64_t REPORT_US = 3'000'000; /* members report once a second whether they are drained */
 
 static int64_t timeout_us = 30000000;
 static struct ls_ctl_list extra_files;

@@ -21,7 +21,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define PROBE_US 2000000
+constexpr int64_t PROBE_US = 2'000'000;
 
 static struct ls_ctl_list given_peers;
 

@@ -12,7 +12,7 @@
 #include <string.h>
 
 #define HEALTH_PORT 9200
-#define INPUT_MAX_BYTES 4096
+constexpr size_t INPUT_MAX_BYTES = 4096;
 
 static bool renews, takes_input;
 

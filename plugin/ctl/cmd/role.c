@@ -8,8 +8,8 @@
 
 #include <string.h>
 
-#define CHANGE_US 15000000 /* the provider itself waits up to 8 s for the cluster */
-#define POLL_US 100000
+constexpr int64_t CHANGE_US = 15'000'000; /* the provider itself waits up to 8 s for the cluster */
+constexpr int64_t POLL_US = 100'000;
 
 static struct ls_ctl_list voters, replicas;
 

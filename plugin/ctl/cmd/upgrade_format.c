@@ -8,7 +8,7 @@
 #include <inttypes.h>
 #include <stdio.h>
 
-#define RAISE_US 10000000 /* the provider itself waits up to 5 s for the cluster */
+constexpr int64_t RAISE_US = 10'000'000; /* the provider itself waits up to 5 s for the cluster */
 
 static void print_members(const struct ls_ctl_node *n)
 {

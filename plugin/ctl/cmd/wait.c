@@ -12,8 +12,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define POLL_US 200000
-#define REPEAT_US 10000000
+constexpr int64_t POLL_US = 200'000;
+constexpr int64_t REPEAT_US = 10'000'000;
 
 static bool synced;
 static int64_t members, timeout_us;

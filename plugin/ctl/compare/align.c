@@ -13,7 +13,7 @@
 
 #define QUIET_TRIES 3
 #define BARRIER_TRIES 3
-#define POLL_US 500
+constexpr int64_t POLL_US = 500;
 #define BARRIER_DB "lockstepctl"
 
 static bool read_seqno(struct ls_ctl_node *n, int64_t *seqno)
@@ -298,7 +298,7 @@ static bool step_on_paused_replica(struct ls_verify_peer *p, void *ctx)
 {
     const struct barrier *b = ctx;
     bool ok = ls_ctl_exec(p->control, "SET SESSION wsrep_sync_wait = 0, wait_timeout = %d",
-                          LS_VERIFY_REPLICA_US / 1000000) &&
+                          (int)(LS_VERIFY_REPLICA_US / 1'000'000)) &&
               ls_ctl_exec(p->control, "FLUSH TABLES WITH READ LOCK") &&
               read_seqno(p->control, &b->v->seqno) && b->step(p, b->ctx) &&
               read_seqno(p->control, &p->seqno) && ls_ctl_exec(p->control, "UNLOCK TABLES") &&

@@ -13,8 +13,8 @@
 
 #define JOB "differences"
 #define TRIES 5
-#define POLL_US 50000
-#define SPREAD_US 1000000
+constexpr int64_t POLL_US = 50'000;
+constexpr int64_t SPREAD_US = 1'000'000;
 
 /* ---- the status of a job ---- */
 

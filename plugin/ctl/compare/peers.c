@@ -21,14 +21,14 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define SHORTEST_REST_US 20000
-#define PROBE_US 3000000
+constexpr int64_t SHORTEST_REST_US = 20'000;
+constexpr int64_t PROBE_US = 3'000'000;
 
 /* ---- giving way to applications ---- */
 
-#define POLL_US 150000
-#define PATIENCE_MS 300 /* a shorter hold or wait is left alone */
-#define LAST_QUERY_US 1000000
+constexpr int64_t POLL_US = 150'000;
+constexpr int PATIENCE_MS = 300; /* a shorter hold or wait is left alone */
+constexpr int64_t LAST_QUERY_US = 1'000'000;
 #define MARK "'lockstep-reader-%" PRIx64 "'"
 
 struct watcher {

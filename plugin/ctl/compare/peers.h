@@ -24,7 +24,7 @@ struct ls_verify_peer {
 };
 
 /* How long a replica may take to catch up. One that is further behind is left out. */
-#define LS_VERIFY_REPLICA_US 10000000
+constexpr int64_t LS_VERIFY_REPLICA_US = 10'000'000;
 #define LS_VERIFY_REPLICA_MISSES 2
 
 /* The peers on which a step runs. */

@@ -9,7 +9,7 @@
 #include "plugin/ctl/compare/source_choice.h"
 #include "plugin/ctl/schema/row_events.h"
 
-#define LS_REPAIR_HASH_SIZE 33
+constexpr size_t LS_REPAIR_HASH_SIZE = 33;
 
 struct ls_repair_id {
     char *where;                    /* the condition on the key's columns */

@@ -23,15 +23,15 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define SNAPSHOT_US 60000000 /* an open snapshot keeps InnoDB from purging */
-#define THROTTLED_SNAPSHOT_US 500000
+constexpr int64_t SNAPSHOT_US = 60'000'000; /* an open snapshot keeps InnoDB from purging */
+constexpr int64_t THROTTLED_SNAPSHOT_US = 500'000;
 #define SNAPSHOT_TABLES 32
 #define NARROWED_MAX 10 /* single rows that are named for a table; then come whole ranges */
 #define RANGES_MAX 50   /* findings after which a table is abandoned */
 #define REREADS 5
 #define THROTTLED_REREADS 2 /* before a pause */
 #define TRIES 10
-#define GIVE_WAY_US 1000000 /* before the next try */
+constexpr int64_t GIVE_WAY_US = 1'000'000; /* before the next try */
 
 struct walk {
     struct ls_verify *v;

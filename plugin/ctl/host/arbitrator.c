@@ -25,8 +25,8 @@
     "install -m 400 " LS_SETUP_GARB_TLS_DIR "/key.pem " KEY_COPY                                   \
     " && chown -h --reference=/run/lockstep-garb " KEY_COPY
 #define STATE_DIR "/var/lib/lockstep"
-#define RELOAD_US 60000000
-#define POLL_US 300000
+constexpr int64_t RELOAD_US = 60'000'000;
+constexpr int64_t POLL_US = 300'000;
 
 static const char drop_in[] =
     "# The service runs as a dynamic user, which gets a copy of the key at each start.\n"

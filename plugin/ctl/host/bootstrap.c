@@ -14,10 +14,11 @@
 #include "wsrep/base/logger.h"
 #include "wsrep/os/clock.h"
 
-#define POLL_US 200000
-#define FORCE_US 30000000
-#define FORCE_AGAIN_US 6000000
-#define SILENCE_US 120000000 /* a server recovers InnoDB before it opens its status socket */
+constexpr int64_t POLL_US = 200'000;
+constexpr int64_t FORCE_US = 30'000'000;
+constexpr int64_t FORCE_AGAIN_US = 6'000'000;
+/* A server recovers InnoDB before it opens its status socket. */
+constexpr int64_t SILENCE_US = 120'000'000;
 
 size_t ls_ctl_reached_arbitrators(const struct ls_ctl_node *n)
 {

@@ -4,7 +4,7 @@
 #include "plugin/ctl/cli/text.h"
 #include "wsrep/os/file.h"
 
-#define RESERVE_BYTES ((uint64_t)1 << 30)
+constexpr uint64_t RESERVE_BYTES = 1 << 30;
 
 enum ls_rc ls_disk_check_space(const char *dir, uint64_t bytes, struct ls_error *err)
 {

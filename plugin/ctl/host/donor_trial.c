@@ -16,9 +16,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define REPEAT_US INT64_C(600000000)
-#define UNDECIDED_US INT64_C(30000000)
-#define TIMEOUT_S 5
+constexpr int64_t REPEAT_US = 600'000'000;
+constexpr int64_t UNDECIDED_US = 30'000'000;
+constexpr int TIMEOUT_S = 5;
 #define FIRST_VERSION_WITH_OWN_ACCOUNT                                                             \
     110600 /* it creates one for each SST, unless it is given                                      \
             */

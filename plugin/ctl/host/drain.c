@@ -14,9 +14,9 @@
 
 #include <string.h>
 
-#define POLL_US 200000
+constexpr int64_t POLL_US = 200'000;
 #define HEALTH_PORT 9200
-#define REPORT_US 3000000 /* members report once a second whether they are drained */
+constexpr int64_t REPORT_US = 3'000'000; /* members report once a second whether they are drained */
 
 void ls_drain_add_file(json_t *files, const char *path)
 {

@@ -13,10 +13,10 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define CONNECTION_US 30000000
-#define PROBE_US 5000000
+constexpr int64_t CONNECTION_US = 30'000'000;
+constexpr int64_t PROBE_US = 5'000'000;
 #define PROBE_BACKLOG 1024 /* members keep dialling the address of a former node */
-#define MARK_BYTES 8
+constexpr size_t MARK_BYTES = 8;
 #define GET_ANOTHER "Get a new one with 'lockstepctl invite'"
 
 static enum ls_rc expired(const struct ls_invitation *in, struct ls_error *err)

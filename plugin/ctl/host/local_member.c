@@ -17,8 +17,8 @@
 #include <string.h>
 
 #define RELOAD_DUE LS_SETUP_CA_DIR "/reload-due"
-#define POLL_US 200000
-#define CONNECT_US 60000000
+constexpr int64_t POLL_US = 200'000;
+constexpr int64_t CONNECT_US = 60'000'000;
 
 static enum ls_rc take_lock(int *fd, struct ls_error *err)
 {

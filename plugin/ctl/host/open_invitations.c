@@ -15,7 +15,7 @@
 #include <string.h>
 
 #define HEX_SIZE (2 * LS_X509_DIGEST_SIZE)
-#define FILE_MAX_BYTES 1024
+constexpr size_t FILE_MAX_BYTES = 1024;
 
 struct hash {
     char text[HEX_SIZE + 1];

@@ -9,7 +9,7 @@
 
 #include <stdio.h>
 
-#define RANDOM_BYTES 16
+constexpr size_t RANDOM_BYTES = 16;
 
 const char *ls_page_token_path(const struct ls_ctl_node *n)
 {

@@ -25,10 +25,10 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define POLL_US 200000
-#define SPARE_US 60000000
-#define DRAIN_US 30000000
-#define YIELD_US 3000000 /* a waiting command takes a free turn well within this */
+constexpr int64_t POLL_US = 200'000;
+constexpr int64_t SPARE_US = 60'000'000;
+constexpr int64_t DRAIN_US = 30'000'000;
+constexpr int64_t YIELD_US = 3'000'000; /* a waiting command takes a free turn well within this */
 #define END_TRIES 3
 #define BEACON "lockstep-restart"
 #define MARK "Drained by 'lockstepctl restart', which removes this file.\n"

@@ -21,11 +21,12 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define POLL_US 200000
-#define COMMAND_LINE_MAX_BYTES 65536
-#define REPORT_US 10000000
-#define GONE_US 30000000       /* a supervisor may take a while to run the server */
-#define NO_CLUSTER_US 60000000 /* with an open status socket, so after InnoDB's recovery */
+constexpr int64_t POLL_US = 200'000;
+constexpr size_t COMMAND_LINE_MAX_BYTES = 65'536;
+constexpr int64_t REPORT_US = 10'000'000;
+constexpr int64_t GONE_US = 30'000'000; /* a supervisor may take a while to run the server */
+/* With an open status socket, so after InnoDB's recovery. */
+constexpr int64_t NO_CLUSTER_US = 60'000'000;
 
 static bool is_supervised(void)
 {

@@ -5,8 +5,8 @@
 #include "wsrep/os/clock.h"
 #include "wsrep/os/file.h"
 
-#define PEM_MAX_BYTES (1 << 20)
-#define DAY_S 86400
+constexpr size_t PEM_MAX_BYTES = 1 << 20;
+constexpr int DAY_S = 86'400;
 
 char *ls_ctl_tls_read(const char *dir, const char *name, struct ls_error *err)
 {

@@ -12,9 +12,9 @@
 #include <string.h>
 
 #define CA_DAYS 3650
-#define CHAIN_MAX_BYTES 56000  /* about 85 CAs; OpenSSL follows 100 */
-#define FORMER_MAX_BYTES 20000 /* of a chain that a new CA keeps whole */
-#define FORMER "former"        /* the directory with the copies of a key that is being replaced */
+constexpr size_t CHAIN_MAX_BYTES = 56'000;  /* about 85 CAs; OpenSSL follows 100 */
+constexpr size_t FORMER_MAX_BYTES = 20'000; /* of a chain that a new CA keeps whole */
+#define FORMER "former" /* the directory with the copies of a key that is being replaced */
 #define CERTIFICATE_START "-----BEGIN CERTIFICATE-----"
 
 static enum ls_rc read_if_there(const char *name, char **text, struct ls_error *err)

@@ -25,8 +25,8 @@
  * instead. The new CA is kept under other names until the end; while they exist, a repeated command
  * continues with it, and every step can be done twice. */
 
-#define POLL_US 100000
-#define RECORD_US 60000000
+constexpr int64_t POLL_US = 100'000;
+constexpr int64_t RECORD_US = 60'000'000;
 
 bool ls_setup_is_replacing_ca(void)
 {

@@ -128,7 +128,7 @@ void ls_child_kill(int pid)
 /* Finds the processes of a session in /proc, because no system call signals a whole session. */
 
 #define ROUNDS 500
-#define ROUND_US 10000
+constexpr int64_t ROUND_US = 10'000;
 
 /* Of /proc/PID/stat, counted from the state. */
 #define FIELD_SESSION 3

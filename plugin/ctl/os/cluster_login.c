@@ -15,7 +15,7 @@
 #include <string.h>
 
 #define PLUGIN_NAME "lockstep_verify"
-#define CA_FILE_MAX_BYTES (1 << 20)
+constexpr size_t CA_FILE_MAX_BYTES = 1 << 20;
 
 /* As in mysql/client_plugin.h, which needs a header that Connector/C 3.3 does not install. Version
  * 3.4 has added the last member. */

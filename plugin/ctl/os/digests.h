@@ -5,7 +5,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#define LS_HMAC_SIZE 32
+constexpr size_t LS_HMAC_SIZE = 32;
 
 /* out may be the key. False: OpenSSL has no memory, or refuses the key. */
 bool ls_hmac(const void *key, size_t key_size, const void *data, size_t size,
@@ -13,7 +13,7 @@ bool ls_hmac(const void *key, size_t key_size, const void *data, size_t size,
 
 /* MD5 from OpenSSL, as HTTP's Content-MD5 has it. It detects damage, and protects from nothing. */
 
-#define LS_MD5_BASE64_SIZE 25
+constexpr size_t LS_MD5_BASE64_SIZE = 25;
 
 /* False: this machine's OpenSSL has no MD5. */
 bool ls_md5_base64(const void *data, size_t size, char out[LS_MD5_BASE64_SIZE]);

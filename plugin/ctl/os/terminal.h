@@ -18,7 +18,7 @@ bool ls_terminal_read_secret(const char *prompt, char *out, size_t size);
 void ls_terminal_restore(void);
 
 /* A Unix time in the user's time zone, as "2026-01-31 23:59:59". Returns out. */
-#define LS_TERMINAL_TIME_SIZE 32
+constexpr size_t LS_TERMINAL_TIME_SIZE = 32;
 const char *ls_terminal_time(int64_t unix_ms, char out[LS_TERMINAL_TIME_SIZE]);
 
 #endif

@@ -11,7 +11,7 @@
 #include <string.h>
 
 #define NAMES_SHOWN 10
-#define TIMEOUT_US 60000000
+constexpr int64_t TIMEOUT_US = 60'000'000;
 #define INCREMENT " increment by "
 
 #define USER_DATABASES                                                                             \

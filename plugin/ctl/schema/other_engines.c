@@ -7,7 +7,7 @@
 
 #include <stdio.h>
 
-#define TIMEOUT_US 60000000
+constexpr int64_t TIMEOUT_US = 60'000'000;
 #define CHOICES                                                                                    \
     "Give --fix-schema to convert them to InnoDB, --other-engines=keep to allow rows that exist "  \
     "on one node only, or --other-engines=refuse to leave them read-only"

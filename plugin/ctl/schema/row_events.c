@@ -13,7 +13,7 @@
 #include <string.h>
 
 #define TABLE_ID 1
-#define PIECE_BYTES (256 << 10)
+constexpr size_t PIECE_BYTES = 256 << 10;
 #define MAP_HAS_TRIGGERS 0x4000 /* so that slave_run_triggers_for_rbr runs none */
 #define ROWS_NO_CHECK_CONSTRAINTS 0x80
 

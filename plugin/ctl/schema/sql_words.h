@@ -12,7 +12,7 @@ void ls_words_add_masked(struct ls_ctl_buf *b, const struct ls_logged_sql *s, si
 /* The same for a short quote in a message: without a leading SET STATEMENT ... FOR. */
 void ls_words_add_excerpt(struct ls_ctl_buf *b, const struct ls_logged_sql *s, size_t most);
 
-#define LS_TABLE_PATTERN_SIZE 256
+constexpr size_t LS_TABLE_PATTERN_SIZE = 256;
 /* Removes the backticks. db is "" if the text names none. */
 void ls_tables_split(const char *pattern, char db[LS_TABLE_PATTERN_SIZE],
                      char table[LS_TABLE_PATTERN_SIZE]);

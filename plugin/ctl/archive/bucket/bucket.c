@@ -15,12 +15,12 @@
 #include <string.h>
 #include <strings.h>
 
-#define DEFAULT_RETRY_US 120000000
-#define SILENCE_US 30000000
-#define BRIEF_SILENCE_US 5000000 /* without retries */
-#define FIRST_PAUSE_US 100000
-#define LONGEST_PAUSE_US 10000000
-#define NAP_US 50000
+constexpr int64_t DEFAULT_RETRY_US = 120'000'000;
+constexpr int64_t SILENCE_US = 30'000'000;
+constexpr int64_t BRIEF_SILENCE_US = 5'000'000; /* without retries */
+constexpr int64_t FIRST_PAUSE_US = 100'000;
+constexpr int64_t LONGEST_PAUSE_US = 10'000'000;
+constexpr int64_t NAP_US = 50'000;
 #define KEY_FILE_BYTES_MAX 65536
 
 struct ls_bucket_choice ls_bucket_choice = {.retry_us = -1, .streams = -1};

@@ -12,7 +12,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define ASK_US 20000
+constexpr int64_t ASK_US = 20'000;
 #define SPILL "the temporary file of the upload"
 
 char *ls_parts_name(const char *stem, uint64_t number)
@@ -52,8 +52,8 @@ static enum ls_rc send_spilled(struct ls_parts_writer *w, struct ls_error *err)
                                           .capacity = LS_PART_BYTES + 1};
     size_t last = --w->spilled_count;
 
-    LS_TRY(ls_file_read_at(w->spill, part.text, LS_PART_BYTES, last * LS_PART_BYTES,
-                           &part.size, SPILL, err));
+    LS_TRY(ls_file_read_at(w->spill, part.text, LS_PART_BYTES, last * LS_PART_BYTES, &part.size,
+                           SPILL, err));
     if (part.size < LS_PART_BYTES) {
         return ls_error_set(err, LS_E_IO, SPILL " was cut short");
     }
@@ -84,7 +84,7 @@ static enum ls_rc send_part(struct ls_parts_writer *w, struct ls_error *err)
 }
 
 enum ls_rc ls_parts_write(struct ls_parts_writer *w, const void *data, size_t size,
-                           struct ls_error *err)
+                          struct ls_error *err)
 {
     for (size_t done = 0; done < size;) {
         size_t room = LS_PART_BYTES - w->part.size;
@@ -130,7 +130,7 @@ static void read_ahead(struct ls_parts_reader *r)
 }
 
 enum ls_rc ls_parts_read(struct ls_parts_reader *r, void *out, size_t size, size_t *got,
-                          struct ls_error *err)
+                         struct ls_error *err)
 {
     for (*got = 0; *got < size;) {
         size_t left = r->part.size - r->at, piece = size - *got < left ? size - *got : left;

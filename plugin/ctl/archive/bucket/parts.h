@@ -4,7 +4,7 @@
 
 #include "plugin/ctl/archive/bucket/request_pool.h"
 
-#define LS_PART_BYTES ((size_t)8 << 20)
+constexpr size_t LS_PART_BYTES = 8 << 20;
 
 /* For free(). */
 char *ls_parts_name(const char *stem, uint64_t number);
@@ -27,7 +27,7 @@ struct ls_parts_writer {
 };
 
 enum ls_rc ls_parts_write(struct ls_parts_writer *w, const void *data, size_t size,
-                           struct ls_error *err);
+                          struct ls_error *err);
 /* Starts the last requests; the stream is stored once the pool is drained. */
 enum ls_rc ls_parts_finish(struct ls_parts_writer *w, struct ls_error *err);
 void ls_parts_writer_free(struct ls_parts_writer *w);
@@ -43,7 +43,7 @@ struct ls_parts_reader {
 struct ls_parts_reader ls_parts_open(const struct ls_bucket *b, const char *stem, uint64_t parts);
 /* *got is less than size only at the end. A missing part is LS_E_CORRUPT. */
 enum ls_rc ls_parts_read(struct ls_parts_reader *r, void *out, size_t size, size_t *got,
-                          struct ls_error *err);
+                         struct ls_error *err);
 void ls_parts_close(struct ls_parts_reader *r);
 
 #endif

@@ -22,8 +22,8 @@
 
 #define UNSIGNED "UNSIGNED-PAYLOAD"
 #define PREFIX_BYTES_MAX 700 /* a key has at most 1,024 */
-#define REREAD_US 10000000
-#define EXCHANGE_US 600000000 /* a temporary key lasts for at least 15 minutes */
+constexpr int64_t REREAD_US = 10'000'000;
+constexpr int64_t EXCHANGE_US = 600'000'000; /* a temporary key lasts for at least 15 minutes */
 
 /* ---- a temporary key ---- */
 

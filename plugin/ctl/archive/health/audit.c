@@ -10,7 +10,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#define FRESH_S 60 /* in which the archivers reach a new backup */
+constexpr int FRESH_S = 60; /* in which the archivers reach a new backup */
 
 static bool is_owners(const struct ls_backup *b, const struct ls_policy *policy)
 {

@@ -22,12 +22,12 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define LATE_S 30
-#define POLL_US 250000
+constexpr int LATE_S = 30;
+constexpr int64_t POLL_US = 250'000;
 #define POLLS 16
-#define AUDIT_POLL_US 2000000
+constexpr int64_t AUDIT_POLL_US = 2'000'000;
 #define AUDIT_POLLS 4
-#define REUSE_US 30000000
+constexpr int64_t REUSE_US = 30'000'000;
 
 static LS_CTL_PRINTF(3, 4) void add(json_t *findings, bool warning, const char *fmt, ...)
 {

@@ -18,13 +18,13 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define PROBLEM_BYTES 400
-#define POST_US 3000000
-#define RECONNECT_US 10000000
-#define REFUSED_US 600000000
-#define OBSTACLES_RETRY_US 30000000
-#define TIMEOUT_US 1000000
-#define OTHERS_COPE_S 20
+constexpr size_t PROBLEM_BYTES = 400;
+constexpr int64_t POST_US = 3'000'000;
+constexpr int64_t RECONNECT_US = 10'000'000;
+constexpr int64_t REFUSED_US = 600'000'000;
+constexpr int64_t OBSTACLES_RETRY_US = 30'000'000;
+constexpr int64_t TIMEOUT_US = 1'000'000;
+constexpr int OTHERS_COPE_S = 20;
 
 /* ---- what would stop a restore ---- */
 
@@ -32,9 +32,9 @@
  * `status` says it while a new backup can still be taken. It reads no rows and executes nothing:
  * only `backup test` shows how a replay ends. */
 
-#define TURN_US 500000 /* the archiver waits meanwhile */
+constexpr int64_t TURN_US = 500'000; /* the archiver waits meanwhile */
 #define STEP_SEQNOS 64
-#define REPAIR_SILENT_US 15000000
+constexpr int64_t REPAIR_SILENT_US = 15'000'000;
 
 /* Call it also after an error, and when an SST may have replaced the log. */
 static void obstacles_clear(struct ls_obstacles *l)

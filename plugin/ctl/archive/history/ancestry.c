@@ -9,7 +9,7 @@
 #include <inttypes.h>
 #include <stdlib.h>
 
-#define WATCH_US 6000000 /* three rounds of an archiver */
+constexpr int64_t WATCH_US = 6'000'000; /* three rounds of an archiver */
 
 /* The cluster state UUID of a log; "" if that cannot be read. The first segment of a cluster has no
  * configuration before its first entry. */

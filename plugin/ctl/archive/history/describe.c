@@ -13,7 +13,7 @@
 #include <string.h>
 
 #define STATEMENTS_KEPT 100
-#define STATEMENT_BYTES 4096
+constexpr size_t STATEMENT_BYTES = 4096;
 #define STATEMENTS_PRINTED 3
 #define STATEMENT_BYTES_PRINTED 300
 

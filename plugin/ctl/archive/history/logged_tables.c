@@ -8,7 +8,7 @@
 #include <inttypes.h>
 #include <stdlib.h>
 
-#define SYNC_TIMEOUT_US 60000000
+constexpr int64_t SYNC_TIMEOUT_US = 60'000'000;
 
 enum ls_rc ls_schema_open(struct ls_schema *s, struct ls_ctl_node *n,
                           const struct ls_source *source, int64_t seqno, struct ls_error *err)

@@ -11,7 +11,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#define PART_BYTES ((size_t)256 << 10)
+constexpr size_t PART_BYTES = 256 << 10;
 
 enum field {
     FIELD_TABLE = 'T', /* JSON: "db", "name", "type", "local_zone" */

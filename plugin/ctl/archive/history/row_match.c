@@ -5,7 +5,7 @@
 #include "plugin/ctl/archive/history/describe.h"
 #include "plugin/ctl/os/x509.h"
 
-#define DIGEST_FROM_BYTES 4096 /* keeps the query below max_allowed_packet */
+constexpr size_t DIGEST_FROM_BYTES = 4096; /* keeps the query below max_allowed_packet */
 
 static void compare_bytes(struct ls_ctl_buf *b, const struct ls_column *type, struct ls_value v,
                           const struct ls_table_column *column, bool exact)

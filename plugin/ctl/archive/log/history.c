@@ -16,10 +16,10 @@
 #include <inttypes.h>
 #include <stdlib.h>
 
-#define CLOCK_SKEW_S 5
-#define PATIENCE_US 10000000
-#define POLL_US 50000
-#define LOOK_AHEAD_BYTES ((uint64_t)256 << 20) /* nodes repeat their reports every second */
+constexpr int CLOCK_SKEW_S = 5;
+constexpr int64_t PATIENCE_US = 10'000'000;
+constexpr int64_t POLL_US = 50'000;
+constexpr uint64_t LOOK_AHEAD_BYTES = 256 << 20; /* nodes repeat their reports every second */
 /* The largest entries that are no write-sets. */
 #define CONTROL_BYTES                                                                              \
     (LS_CONFIG_MAX_BYTES > LS_DIGEST_REPORT_SIZE_MAX ? LS_CONFIG_MAX_BYTES                         \

@@ -15,10 +15,10 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#define POLL_US 200000
-#define BATCH_BYTES ((size_t)64 << 10)
+constexpr int64_t POLL_US = 200'000;
+constexpr size_t BATCH_BYTES = 64 << 10;
 /* These two bound the memory. A larger write-set is sent in pieces, and is applied alone. */
-#define PIECE_BYTES ((size_t)4 << 20)
+constexpr size_t PIECE_BYTES = 4 << 20;
 #define WINDOW LS_FEED_OVERLAP_MAX /* write-sets in flight */
 
 struct ls_feeder {

@@ -17,11 +17,11 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define POLL_US 250000
-#define END_POLL_US 10000
+constexpr int64_t POLL_US = 250'000;
+constexpr int64_t END_POLL_US = 10'000;
 #define END_POLLS 100
-#define OUTPUT_BYTES (1 << 20)
-#define REDO_POLL_US 100000
+constexpr size_t OUTPUT_BYTES = 1 << 20;
+constexpr int64_t REDO_POLL_US = 100'000;
 #define REDO_LAG_BYTES (12 << 20) /* mariabackup buffers 10 MiB before it writes */
 
 /* Options that say how to work, and cannot leave anything out of the copy. */

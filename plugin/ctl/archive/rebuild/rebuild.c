@@ -24,10 +24,10 @@
 #include <inttypes.h>
 #include <stdlib.h>
 
-#define POLL_US 2000000
-#define WAIT_US 20000000 /* another archiver steps in well within this */
-#define OUTCOME_WAIT_US 4000000
-#define RECENT_S 30
+constexpr int64_t POLL_US = 2'000'000;
+constexpr int64_t WAIT_US = 20'000'000; /* another archiver steps in well within this */
+constexpr int64_t OUTCOME_WAIT_US = 4'000'000;
+constexpr int RECENT_S = 30;
 
 struct ls_rebuild_choice ls_rebuild_choice;
 

@@ -20,7 +20,7 @@
 #include <inttypes.h>
 #include <stdlib.h>
 
-#define EXCERPT_SIZE 80
+constexpr size_t EXCERPT_SIZE = 80;
 
 /* ---- DELETE HISTORY ---- */
 

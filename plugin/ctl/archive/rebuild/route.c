@@ -10,7 +10,7 @@
 
 #include <inttypes.h>
 
-#define SKEW_S 60
+constexpr int SKEW_S = 60;
 #define WITNESSES 1000
 
 void ls_route_free(struct ls_route *route)

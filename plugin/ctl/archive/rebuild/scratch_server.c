@@ -24,7 +24,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define POLL_US 50000
+constexpr int64_t POLL_US = 50'000;
 #define APPLIERS 4 /* if the backup has not recorded their number */
 #define APPLIERS_MAX 64
 #define IGNORES_MISSING_ROWS                                                                       \

@@ -236,7 +236,7 @@ enum ls_rc ls_settings_apply(const json_t *record, const struct ls_ctl_list *opt
 
 /* ---- the time zone ---- */
 
-#define DAY_S 86400
+constexpr int DAY_S = 86'400;
 #define OFFSETS_MAX 256 /* different ones in a zone file */
 #define OFFSET_AT(t) "(TIMESTAMPDIFF(SECOND, '1970-01-01', FROM_UNIXTIME(" t ")) - (" t "))"
 

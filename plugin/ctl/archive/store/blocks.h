@@ -6,7 +6,7 @@
 
 #include "plugin/ctl/archive/store/store.h"
 
-#define LS_BLOCK_BYTES ((size_t)64 << 10)
+constexpr size_t LS_BLOCK_BYTES = 64 << 10;
 
 /* As the stream `blocks` has it. */
 struct ls_block {

@@ -14,7 +14,7 @@
 #include <string.h>
 
 #define FILES "files.json"
-#define BLOCK_BYTES ((size_t)1 << 20)
+constexpr size_t BLOCK_BYTES = 1 << 20;
 #define HOLE_BYTES 4096
 #define SPACE_FLAGS_AT 54 /* in the first page of an InnoDB file: 32 bits, big endian */
 

@@ -17,8 +17,8 @@
 #include <string.h>
 
 #define MARGIN_PIECES 32
-#define PIECE_WORTH_BYTES ((size_t)256 << 10)
-#define CLOCK_SKEW_S 60
+constexpr size_t PIECE_WORTH_BYTES = 256 << 10;
+constexpr int CLOCK_SKEW_S = 60;
 
 /* ---- the cache of segments ---- */
 

@@ -241,7 +241,7 @@ void ls_pack_close(struct ls_pack *p, bool discard)
 /* Of the lower layers it takes only the InnoDB files that the top layer has. Those
  * are at last compared with the checksums that mariabackup computed as it read them. */
 
-#define BUFFER_BYTES ((size_t)1 << 20)
+constexpr size_t BUFFER_BYTES = 1 << 20;
 
 struct unpack {
     const struct ls_backup *backup;

@@ -15,7 +15,7 @@
 #define VERSION 1
 #define OBJECT "policy"
 #define FILE_NAME "policy.json"
-#define DAY_S INT64_C(86400)
+constexpr int64_t DAY_S = 86'400;
 #define GRACE_S (7 * DAY_S) /* for the other nodes' upgrade */
 
 /* The whole days that the backups cover, also if this clock is behind. */

@@ -12,8 +12,8 @@
 #include <string.h>
 
 #define DEFAULT_KEEP 2
-#define ABANDONED_S 86400
-#define USUAL_MIN_S 600
+constexpr int ABANDONED_S = 86'400;
+constexpr int USUAL_MIN_S = 600;
 
 static int compare_numbers(const void *a, const void *b)
 {

@@ -7,8 +7,8 @@
 #include <ctype.h>
 #include <stdlib.h>
 
-#define SECOND_US INT64_C(1000000)
-#define DAY_S 86400
+constexpr int64_t SECOND_US = 1'000'000;
+constexpr int DAY_S = 86'400;
 
 struct ls_plan ls_plan = {.every_us = -1, .full_every_us = -1, .test_every_us = -1, .keep_us = -1};
 

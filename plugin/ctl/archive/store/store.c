@@ -22,7 +22,7 @@
 #define RECORD "backup.json"
 #define JSON_BYTES_MAX (1 << 28)
 #define OUTPUT_BYTES_SHOWN 1500
-#define SECOND_US 1000000
+constexpr int64_t SECOND_US = 1'000'000;
 
 static void note_setting(const struct ls_ctl_setting *s, void *ctx)
 {

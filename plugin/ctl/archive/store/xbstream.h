@@ -4,7 +4,7 @@
 
 #include "plugin/ctl/cli/text.h"
 
-#define LS_XB_PATH_SIZE 512
+constexpr size_t LS_XB_PATH_SIZE = 512;
 
 enum ls_xb_type {
     LS_XB_PAYLOAD = 'P',

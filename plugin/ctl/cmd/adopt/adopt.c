@@ -32,8 +32,8 @@
 #include <string.h>
 
 #define KEY_FILE LS_SETUP_NODE_TLS_DIR "/" LS_TLS_KEY
-#define POLL_US 200000
-#define SETTLE_US 60000000
+constexpr int64_t POLL_US = 200'000;
+constexpr int64_t SETTLE_US = 60'000'000;
 
 /* ---- the node's option file ---- */
 

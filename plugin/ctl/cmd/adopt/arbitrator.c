@@ -19,8 +19,8 @@
 #include <string.h>
 
 #define FORMER_FILE LS_SETUP_GARB_FILE ".before-adopt"
-#define POLL_US 200000
-#define WAIT_US 120000000
+constexpr int64_t POLL_US = 200'000;
+constexpr int64_t WAIT_US = 120'000'000;
 
 /* The running arbitrator. */
 struct running {

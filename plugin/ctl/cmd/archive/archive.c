@@ -25,11 +25,11 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define ROUND_US 1000000
+constexpr int64_t ROUND_US = 1'000'000;
 #define IDLE_ROUNDS 2
-#define RETRY_US 500000
-#define OWNER_US 10000000
-#define BATCH_BYTES ((uint64_t)16 << 20)
+constexpr int64_t RETRY_US = 500'000;
+constexpr int64_t OWNER_US = 10'000'000;
+constexpr uint64_t BATCH_BYTES = 16 << 20;
 
 static bool once;
 

@@ -18,15 +18,17 @@
 #include <inttypes.h>
 #include <string.h>
 
-#define ROUND_US 2000000
-#define STEP_IN_US 3500000
-#define SURVEY_US 30000000  /* for what changes rarely: the timelines, and the report */
-#define GIVE_UP_US 15000000 /* before a new timeline, in which another node may continue */
-#define PROBLEM_PAUSE_US 5000000
-#define RETRY_US 3000000
-#define INDEX_US 600000000
+constexpr int64_t ROUND_US = 2'000'000;
+constexpr int64_t STEP_IN_US = 3'500'000;
+/* For what changes rarely: the timelines, and the report. */
+constexpr int64_t SURVEY_US = 30'000'000;
+/* Before a new timeline, in which another node may continue. */
+constexpr int64_t GIVE_UP_US = 15'000'000;
+constexpr int64_t PROBLEM_PAUSE_US = 5'000'000;
+constexpr int64_t RETRY_US = 3'000'000;
+constexpr int64_t INDEX_US = 600'000'000;
 #define IDLE_ROUNDS 5
-#define BLOCK_BYTES ((size_t)64 << 10)
+constexpr size_t BLOCK_BYTES = 64 << 10;
 
 struct shipper {
     struct ls_bucket *bucket;

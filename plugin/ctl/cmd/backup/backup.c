@@ -28,8 +28,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define POLL_US 250000
-#define DESCRIBE_US 60000000
+constexpr int64_t POLL_US = 250'000;
+constexpr int64_t DESCRIBE_US = 60'000'000;
 #define POLLS_FOR_LOG 40
 #define ALTERING "an online or fenced 'lockstepctl alter' is in flight. Take the backup after it"
 

@@ -21,8 +21,8 @@
 
 #include <string.h>
 
-#define SECOND_US 1000000
-#define DAY_S 86400
+constexpr int64_t SECOND_US = 1'000'000;
+constexpr int DAY_S = 86'400;
 
 static struct {
     int64_t keep;

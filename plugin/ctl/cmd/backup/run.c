@@ -22,11 +22,11 @@
 #include <strings.h>
 #include <sys/param.h>
 
-#define SECOND_US 1000000
-#define WRITER_WAITS_S 900 /* three rounds of the timer */
-#define REPLICA_LAG_S 60   /* a replica that is further behind takes no backup */
-#define RETRY_S 3600
-#define RETEST_S 86400
+constexpr int64_t SECOND_US = 1'000'000;
+constexpr int WRITER_WAITS_S = 900; /* three rounds of the timer */
+constexpr int REPLICA_LAG_S = 60;   /* a replica that is further behind takes no backup */
+constexpr int RETRY_S = 3600;
+constexpr int RETEST_S = 86'400;
 
 struct routine {
     char *store;

@@ -33,8 +33,8 @@
 #define ARCHIVER "lockstep-archive.service"
 #define TIMER "lockstep-backup.timer"
 #define FILE_BYTES_MAX (1 << 20)
-#define TRY_US 5000000
-#define SECOND_US 1000000
+constexpr int64_t TRY_US = 5'000'000;
+constexpr int64_t SECOND_US = 1'000'000;
 
 static struct {
     const char *option_file;

@@ -20,7 +20,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define POLL_US 1000000
+constexpr int64_t POLL_US = 1'000'000;
 
 static int64_t wait_us = 60000000, max_pause_us = 1000000;
 

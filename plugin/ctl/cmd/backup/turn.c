@@ -13,10 +13,10 @@
 #include <stdlib.h>
 
 #define JOB "backup_turn"
-#define SETTLE_US 2000000
-#define RENEW_US 10000000
-#define NAP_US 100000
-#define LAPSES_S 45
+constexpr int64_t SETTLE_US = 2'000'000;
+constexpr int64_t RENEW_US = 10'000'000;
+constexpr int64_t NAP_US = 100'000;
+constexpr int LAPSES_S = 45;
 
 struct ls_backup_turn {
     struct ls_ctl_node *node; /* a connection of its own */

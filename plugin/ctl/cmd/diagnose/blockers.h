@@ -5,7 +5,7 @@
 #include "plugin/ctl/cli/text.h"
 
 /* A younger transaction is ordinary work. The servers count whole seconds. */
-#define LS_BLOCKER_OLD_S 2
+constexpr int LS_BLOCKER_OLD_S = 2;
 
 /* Adds the blockers in a node's answer (gather.h) to the array, as `diagnose --json` prints them.
  * The oldest stay first. No literal is copied. */

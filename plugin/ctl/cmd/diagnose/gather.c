@@ -9,9 +9,9 @@
 
 #include <mysqld_error.h>
 
-#define FULL_US 3000000
-#define RETRY_US 50000
-#define SAMPLING_US 1000000
+constexpr int64_t FULL_US = 3'000'000;
+constexpr int64_t RETRY_US = 50'000;
+constexpr int64_t SAMPLING_US = 1'000'000;
 #define PAUSED_NS "wsrep_flow_control_paused_ns"
 #define ANSWER_BYTES_MAX (64 << 20)
 

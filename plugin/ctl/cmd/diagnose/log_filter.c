@@ -15,7 +15,7 @@
 /* The bytes of a format's own. Fewer could match a row by chance, above all behind a TEXT. */
 #define WORDS_MIN 8
 #define LOOSE_WORDS_MIN 16
-#define LEAD_SIZE 4 /* of a message, by which its format is found within a string */
+constexpr size_t LEAD_SIZE = 4; /* of a message, by which its format is found within a string */
 #define FILLS_MAX 24
 #define DEPTH_MAX 3
 #define STEPS_MAX 200 /* of the search for one format's fills */

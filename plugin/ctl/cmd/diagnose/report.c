@@ -34,8 +34,8 @@
 
 /* The logs of a bug report, after log_filter.h. */
 
-#define TAIL_BYTES ((size_t)256 << 10)
-#define JOURNAL_MS 10000
+constexpr size_t TAIL_BYTES = 256 << 10;
+constexpr int JOURNAL_MS = 10'000;
 #define ERRNO_MAX 133
 
 /* A running server's value, or else that of the option files; NULL if it is empty. For free(). */
@@ -281,7 +281,7 @@ static enum ls_rc tarball_write(struct ls_ctl_buf *tar, const char *path, struct
     return rc;
 }
 
-/* ---- the archive ---- */
+/* ---- what may be copied ---- */
 
 /* The settings that are text, and hold no secret. Each list has a blank at both ends. */
 static const char safe_variables[] =
@@ -407,24 +407,6 @@ static void read_parts(struct ls_ctl_node *n, size_t index, void *all)
 }
 
 /* ---- the archive ---- */
-
-/* The settings that are text, and hold no secret. Each list has a blank at both ends. */
-static const char safe_variables[] =
-    " basedir bind_address character_set_server collation_server datadir default_storage_engine "
-    "enforce_storage_engine hostname innodb_data_file_path innodb_log_group_home_dir "
-    "log_bin_basename "
-    "log_error plugin_dir socket ssl_ca ssl_cert system_time_zone time_zone tmpdir version "
-    "version_comment version_compile_machine version_source_revision version_ssl_library "
-    "wsrep_cluster_address wsrep_cluster_name wsrep_data_home_dir wsrep_node_address "
-    "wsrep_node_incoming_address wsrep_node_name wsrep_provider wsrep_sst_donor wsrep_sst_method "
-    "wsrep_sst_receive_address ";
-static const char safe_options[] =
-    " base_dir base_host gcache.dir gmcast.listen_addr node.site socket.ssl_ca socket.ssl_cert "
-    "socket.ssl_cipher ";
-static const char conflict_fields[] =
-    " id time_ms kind table index loser_node loser_connection loser_seqno loser_account "
-    "loser_statement winner_node winner_connection winner_seqno winner_ddl winner_account "
-    "winner_statement ";
 
 static void add_file(struct ls_ctl_buf *tar, const char *folder, const char *name, const char *text)
 {

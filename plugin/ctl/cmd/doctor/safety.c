@@ -12,7 +12,7 @@
 #include <string.h>
 #include <strings.h>
 
-#define AMPLE_CACHE_BYTES 4e9
+constexpr double AMPLE_CACHE_BYTES = 4e9;
 #define MANY_CONNECT_ERRORS 1000000
 #define IGNORE_ALL_DDL_ERRORS 4 /* a bit of wsrep_ignore_apply_errors */
 

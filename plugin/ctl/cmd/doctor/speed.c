@@ -9,15 +9,15 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define FAR_MS 5       /* beyond one data centre */
-#define TOO_FAR_MS 200 /* the leader's heartbeats and leases have little margin left */
-#define SLOW_SYNC_MS 10
+constexpr int FAR_MS = 5;       /* beyond one data centre */
+constexpr int TOO_FAR_MS = 200; /* the leader's heartbeats and leases have little margin left */
+constexpr int SLOW_SYNC_MS = 10;
 #define PAUSED_SHARE 0.05
 #define CONFLICT_SHARE 0.01
 #define MIN_CONFLICTS 100
 #define MIN_CAUSAL_READS 1000
 #define MIN_LATENCIES 100
-#define SHORT_WINDOW_S 3600
+constexpr int SHORT_WINDOW_S = 3600;
 #define LOW_DISK_BYTES (1024.0 * 1024 * 1024)
 #define DEFAULT_GCACHE_BYTES (128.0 * 1024 * 1024)
 #define SMALL_LOG_BYTES (1024.0 * 1024 * 1024)

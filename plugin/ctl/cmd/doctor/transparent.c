@@ -6,8 +6,8 @@
 
 #include <stdlib.h>
 
-#define RECENT_S 600
-#define DRAIN_S 30 /* for so long, a former writer may still have its clients */
+constexpr int RECENT_S = 600;
+constexpr int DRAIN_S = 30; /* for so long, a former writer may still have its clients */
 #define FIRST_WRITER "the cluster has started" /* so there is no former one */
 #define OWN_SCHEMAS "('mysql', 'sys', 'information_schema', 'performance_schema')"
 #define TABLES "SELECT 1 FROM information_schema.TABLES WHERE TABLE_SCHEMA NOT IN " OWN_SCHEMAS

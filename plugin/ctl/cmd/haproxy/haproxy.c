@@ -17,7 +17,8 @@
 
 #define SQL_PORT 3306
 #define UNSET (-1)
-#define CHECKED_US 5000000 /* a proxy's check of a new server has passed or failed by then */
+/* A proxy's check of a new server has passed or failed by then. */
+constexpr int64_t CHECKED_US = 5'000'000;
 
 /* ---- the configuration ---- */
 

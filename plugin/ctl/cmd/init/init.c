@@ -31,7 +31,7 @@
 
 #include <string.h>
 
-#define DIALLED_MS 2000 /* nodes dial an absent one each second */
+constexpr int DIALLED_MS = 2000; /* nodes dial an absent one each second */
 
 /* ---- the existing schema ---- */
 

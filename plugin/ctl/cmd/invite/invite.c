@@ -20,9 +20,9 @@
 #include <string.h>
 
 #define SECOND_US 1000000LL
-#define VALID_MAX_US (7 * 86400 * SECOND_US)
-#define START_US (30 * SECOND_US)
-#define POLL_US 50000
+constexpr int64_t VALID_MAX_US = 7 * 86'400 * SECOND_US;
+constexpr int64_t START_US = 30 * SECOND_US;
+constexpr int64_t POLL_US = 50'000;
 #define LOG_FILE "/var/log/lockstep-invitations.log"
 
 static int64_t valid_us = 3600 * SECOND_US, listen_port = 4568;

@@ -34,9 +34,9 @@
 #include <string.h>
 
 #define CONNECTIONS_MAX 128
-#define CONNECTION_US 30000000
-#define PROBE_US 4000000
-#define SWEEP_MS 1000
+constexpr int64_t CONNECTION_US = 30'000'000;
+constexpr int64_t PROBE_US = 4'000'000;
+constexpr int SWEEP_MS = 1000;
 
 /* ---- the joiner's name ---- */
 

@@ -11,9 +11,10 @@
 #include "wsrep/os/clock.h"
 #include "wsrep/os/listen.h"
 
-#define POLL_US 300000
-#define JOIN_US 120000000
-#define STEADY_US 8000000 /* one that the cluster refuses listens until it hears that */
+constexpr int64_t POLL_US = 300'000;
+constexpr int64_t JOIN_US = 120'000'000;
+/* One that the cluster refuses listens until it hears that. */
+constexpr int64_t STEADY_US = 8'000'000;
 
 static char *settings_text(const struct ls_setup_member *m, const char *peers, bool encrypts)
 {

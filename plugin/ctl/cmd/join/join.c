@@ -41,7 +41,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define INPUT_MAX_BYTES 65536
+constexpr size_t INPUT_MAX_BYTES = 65'536;
 #define DATABASES_SHOWN 10
 
 /* ---- the cluster's backups ---- */
@@ -52,8 +52,8 @@
 
 #define DIRECTORY "/etc/lockstep"
 #define PENDING DIRECTORY "/join-backups.json"
-#define JOB_US 30000000
-#define POLL_US 200000
+constexpr int64_t JOB_US = 30'000'000;
+constexpr int64_t POLL_US = 200'000;
 
 /* A machine that has an archive in its option files keeps those. */
 static enum ls_rc keep(const json_t *handover, struct ls_error *err)

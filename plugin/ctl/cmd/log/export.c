@@ -11,7 +11,7 @@
 #include <inttypes.h>
 #include <zlib.h>
 
-#define FLUSH_BYTES ((size_t)1 << 20)
+constexpr size_t FLUSH_BYTES = 1 << 20;
 #define UTF8MB4 45 /* the number of utf8mb4_general_ci */
 #define NAME_SIZE (4 * UINT8_MAX + sizeof("``.``"))
 

@@ -10,7 +10,7 @@
 #include <inttypes.h>
 #include <stdio.h>
 
-#define POLL_US 100000
+constexpr int64_t POLL_US = 100'000;
 #define POLLS_PER_CHECK 100
 
 struct ls_range_choice ls_range_choice;

@@ -19,7 +19,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define POLL_US 50000
+constexpr int64_t POLL_US = 50'000;
 #define ATTEMPTS 3
 #define WAY_OUT "Repeat this command, or let clients in again with `lockstepctl migrate unfence`"
 

@@ -29,7 +29,7 @@
 #include <string.h>
 #include <strings.h>
 
-#define HANDSHAKE_US 5000000
+constexpr int64_t HANDSHAKE_US = 5'000'000;
 
 /* ---- the notes on speed ---- */
 

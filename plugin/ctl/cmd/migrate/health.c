@@ -19,8 +19,8 @@
 
 #define CONFIG "/etc/lockstep/health.conf"
 #define CONFIG_MAX (1 << 20)
-#define SYNCED_US 120000000
-#define POLL_US 200000
+constexpr int64_t SYNCED_US = 120'000'000;
+constexpr int64_t POLL_US = 200'000;
 
 static const char *config;
 

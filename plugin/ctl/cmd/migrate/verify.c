@@ -12,7 +12,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define POLL_US 100000
+constexpr int64_t POLL_US = 100'000;
 
 static int64_t timeout_us = 600000000;
 static bool skip_health;

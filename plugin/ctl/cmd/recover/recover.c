@@ -26,7 +26,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define MAX_POSITION_BYTES (1 << 20)
+constexpr size_t MAX_POSITION_BYTES = 1 << 20;
 #define LOCK "lockstep-recover"
 
 constexpr int64_t JOIN_US = 2000000; /* a waiting node asks several times a second */
@@ -38,8 +38,8 @@ constexpr int64_t POLL_US = 200000;
  * lost: that of the last commit, which only a local log shows, and the one at which a running
  * replica last knew that it had every commit. */
 
-#define TAKEOVER_POLL_US 200000
-#define VOTERS_US 30000000
+constexpr int64_t TAKEOVER_POLL_US = 200'000;
+constexpr int64_t VOTERS_US = 30'000'000;
 #define RECENT_SEQNOS 64
 
 struct last_commit {

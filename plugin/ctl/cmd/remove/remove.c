@@ -23,9 +23,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define POLL_US 100000
-#define EVICT_US 30000000
-#define FORGET_US 10000000 /* the provider itself waits up to 5 s for the cluster */
+constexpr int64_t POLL_US = 100'000;
+constexpr int64_t EVICT_US = 30'000'000;
+constexpr int64_t FORGET_US = 10'000'000; /* the provider itself waits up to 5 s for the cluster */
 #define NODE_UNITS                                                                                 \
     "mariadb lockstep-scrub lockstep-archive lockstep-backup.timer lockstep-health "               \
     "lockstep-renew.timer"
@@ -41,7 +41,7 @@ enum [[nodiscard]] logins_result {
     LOGINS_FAILED, /* see agent->error */
 };
 
-#define DDL_TIMEOUT_US 60000000
+constexpr int64_t DDL_TIMEOUT_US = 60'000'000;
 
 static struct ls_address address_of(const struct ls_ctl_member *row)
 {

@@ -49,15 +49,15 @@ struct command {
  * do not depend on each other is split if it is large, and never within a key. */
 
 #define FIRST_BATCH 32 /* of a table that is split */
-#define BATCH_BYTES (1 << 20)
-#define WORK_US 20000 /* that a batch should add to a pause */
+constexpr int64_t BATCH_BYTES = 1 << 20;
+constexpr int64_t WORK_US = 20'000; /* that a batch should add to a pause */
 #define RESTS 4  /* on a busy cluster, commits run this many times as long as they were paused */
 #define TRIES 12 /* in a row that may fail */
 #define LATE_TRIES 3 /* of those: pauses that ran out of time */
 #define LOCKED_TRIES                                                                               \
     3 /* that meet a lock, of which the last is followed by one that locks first                   \
        */
-#define RETRY_US 100000
+constexpr int64_t RETRY_US = 100'000;
 
 struct work {
     struct ls_repair *r;

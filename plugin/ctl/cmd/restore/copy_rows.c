@@ -9,7 +9,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define BATCH_BYTES ((size_t)512 << 10)
+constexpr size_t BATCH_BYTES = 512 << 10;
 #define BATCH_ROWS 1000
 #define LARGE_PIECES 4
 

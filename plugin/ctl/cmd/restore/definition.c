@@ -25,7 +25,7 @@
  * members and its default, which a row then shows. */
 
 #define PROBE "`%s`.`_restoring_`"
-#define NAME_SIZE 256
+constexpr size_t NAME_SIZE = 256;
 
 struct rewrite {
     struct ls_ctl_node *node;

@@ -33,7 +33,7 @@
 /* The server's options can put InnoDB's and Aria's own files outside of the data directory. A
  * backup has them all inside, where a server with those options would not look. */
 
-#define BLOCK_BYTES ((size_t)1 << 20)
+constexpr size_t BLOCK_BYTES = 1 << 20;
 
 /* Is called for each place outside, with the start of the names that belong there. */
 typedef enum ls_rc home_fn(const char *datadir, const char *option, const char *home,

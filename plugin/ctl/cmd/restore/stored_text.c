@@ -108,7 +108,7 @@ bool ls_stored_execute(struct ls_ctl_node *n, const json_t *context, const char 
 
 /* ---- a copy under another name ---- */
 
-#define NAME_SIZE 260
+constexpr size_t NAME_SIZE = 260;
 
 bool ls_renaming_begin(struct ls_renaming *r, struct ls_ctl_node *n)
 {

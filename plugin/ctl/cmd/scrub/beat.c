@@ -16,16 +16,17 @@
 #include <jansson.h>
 #include <string.h>
 
-#define SECOND_US INT64_C(1000000)
-#define LOOK_US (3 * SECOND_US)
-#define STEP_IN_S 7 /* after a beat was due, so that one service keeps posting them */
+constexpr int64_t SECOND_US = 1'000'000;
+constexpr int64_t LOOK_US = 3 * SECOND_US;
+constexpr int STEP_IN_S = 7; /* after a beat was due, so that one service keeps posting them */
 
 /* ---- the survey ---- */
 
 /* Finds what `status` warns of and one node's variables do not show, so that the live page and the
  * metrics can have it too: events, the archive, and the other nodes' SQL ports. */
 
-#define ARCHIVE_REUSE_US 300000000 /* as often as the backup timer reads the archive */
+/* As often as the backup timer reads the archive. */
+constexpr int64_t ARCHIVE_REUSE_US = 300'000'000;
 
 /* The list of members shows any other node that does not answer. */
 static void check_port(struct ls_problems *p, const struct ls_ctl_node *n,

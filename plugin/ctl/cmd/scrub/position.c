@@ -9,7 +9,7 @@
 #include <inttypes.h>
 #include <string.h>
 
-#define MAX_FILE_BYTES (1 << 20)
+constexpr size_t MAX_FILE_BYTES = 1 << 20;
 
 void ls_scrub_positions_load(struct ls_scrub_positions *all)
 {

@@ -16,11 +16,12 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define SECOND_US INT64_C(1000000)
-#define TICK_US (5 * SECOND_US)
+constexpr int64_t SECOND_US = 1'000'000;
+constexpr int64_t TICK_US = 5 * SECOND_US;
 #define RETRY_TICKS 12
-#define ABSENCE_US (3600 * SECOND_US) /* a voter is awaited, so that a restart leaves no gap */
-#define ONCE_TRIES 20                 /* walks that end early */
+/* A voter is awaited, so that a restart leaves no gap. */
+constexpr int64_t ABSENCE_US = 3600 * SECOND_US;
+#define ONCE_TRIES 20 /* walks that end early */
 
 static bool once;
 static int64_t interval_us = 86400 * SECOND_US;

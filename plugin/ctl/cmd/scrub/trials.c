@@ -15,10 +15,11 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define SECOND_US INT64_C(1000000)
-#define LOOK_US (5 * SECOND_US)
-#define REPEAT_US (60 * SECOND_US)
-#define PATIENCE_US (9 * SECOND_US) /* a new password reaches the nodes one after another */
+constexpr int64_t SECOND_US = 1'000'000;
+constexpr int64_t LOOK_US = 5 * SECOND_US;
+constexpr int64_t REPEAT_US = 60 * SECOND_US;
+/* A new password reaches the nodes one after another. */
+constexpr int64_t PATIENCE_US = 9 * SECOND_US;
 
 struct trials {
     struct ls_ctl_node *local;

@@ -17,14 +17,14 @@
 #include <string.h>
 #include <sys/param.h>
 
-#define CHECKPOINT_US 5000000
-#define FIRST_RECENT_S 3600
-#define CLOCKS_APART_S 5
+constexpr int64_t CHECKPOINT_US = 5'000'000;
+constexpr int FIRST_RECENT_S = 3600;
+constexpr int CLOCKS_APART_S = 5;
 #define SMALL_ROWS 10000
-#define GAP_SIZE 100
-#define LAST_POST_US 2000000
-#define LOOK_US 1000000 /* between two looks for DDL */
-#define REST_OWED_MAX_US 120000000
+constexpr size_t GAP_SIZE = 100;
+constexpr int64_t LAST_POST_US = 2'000'000;
+constexpr int64_t LOOK_US = 1'000'000; /* between two looks for DDL */
+constexpr int64_t REST_OWED_MAX_US = 120'000'000;
 
 struct walk {
     struct ls_scrub *s;

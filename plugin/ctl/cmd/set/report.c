@@ -10,9 +10,9 @@
 
 #include <string.h>
 
-#define CHANGE_US 60000000
-#define LIST_US 3000000
-#define POLL_US 100000
+constexpr int64_t CHANGE_US = 60'000'000;
+constexpr int64_t LIST_US = 3'000'000;
+constexpr int64_t POLL_US = 100'000;
 #define VALUE_COLUMNS 40
 
 enum state { IN_FORCE, PENDING, LATER, UNKNOWN, IGNORED, OVERRIDDEN, FAILED, LATE, STATES };

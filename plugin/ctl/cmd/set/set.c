@@ -23,7 +23,7 @@
  * 10.11 takes provider options only in wsrep_provider_options, and MariaDB 11 only in a typed
  * variable each. */
 
-#define ACTION_US 10000000 /* an action may wait 5 s for the cluster */
+constexpr int64_t ACTION_US = 10'000'000; /* an action may wait 5 s for the cluster */
 
 /* The provider parses the value again. For free(). */
 static char *escape(const char *value)

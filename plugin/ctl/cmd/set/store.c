@@ -14,9 +14,9 @@
 #include <mysqld_error.h>
 #include <string.h>
 
-#define TRIAL_US 60000000 /* a smaller buffer pool must be flushed first */
-#define READY_US 10000000
-#define POLL_US 100000
+constexpr int64_t TRIAL_US = 60'000'000; /* a smaller buffer pool must be flushed first */
+constexpr int64_t READY_US = 10'000'000;
+constexpr int64_t POLL_US = 100'000;
 #define ATTEMPTS 5
 
 /* NULL after printing why there is none. */

@@ -220,7 +220,7 @@ static enum ls_ctl_exit catch_up_and_stop(const struct catch_up *c, struct ls_ct
 /* Makes a stopped node's files those of a stand-alone server. Every step can be repeated. */
 
 #define RECORD "lockstep-standalone.dat"
-#define FILE_MAX_BYTES (1 << 20)
+constexpr size_t FILE_MAX_BYTES = 1 << 20;
 #define OWN_ENDING "lockstep-node.cnf"
 #define FORMER_ENDING "former-node.cnf" /* sorts just before the file of a later init or join */
 #define DISABLE_UNITS                                                                              \

@@ -30,7 +30,7 @@
 /* What is wrong with a cluster, or worth a note. The problems of lockstepctl status: those of
  * plugin/problems on every node, and those that only a program sees that connects to all nodes. */
 
-#define ARCHIVE_REUSE_US 30000000 /* for --watch */
+constexpr int64_t ARCHIVE_REUSE_US = 30'000'000; /* for --watch */
 
 static bool has(const struct ls_ctl_node *n, const char *name)
 {

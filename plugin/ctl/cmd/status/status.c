@@ -25,15 +25,15 @@
 #include <jansson.h>
 #include <string.h>
 
-#define SHORTEST_INTERVAL_US 100000
-#define FULL_DISK_BYTES (64 << 20)
+constexpr int64_t SHORTEST_INTERVAL_US = 100'000;
+constexpr size_t FULL_DISK_BYTES = 64 << 20;
 
 /* ---- an arbitrator's view ---- */
 
 /* The overview of a cluster as an arbitrator on this machine sees it. */
 
 #define DEFAULT_DIR "/var/lib/lockstep"
-#define ANSWER_MAX_BYTES (1 << 20)
+constexpr size_t ANSWER_MAX_BYTES = 1 << 20;
 
 static json_t *fetch(const char *dir, struct ls_error *err)
 {

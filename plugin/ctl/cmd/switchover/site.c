@@ -17,10 +17,11 @@
 
 #include <string.h>
 
-#define POLL_US 100000
-#define REQUEST_US 10000000   /* the provider itself waits up to 5 s for the cluster */
-#define NEW_WRITER_US 1000000 /* after so many votes have moved, a new writer answers sooner */
-#define MAX_LAG_S 1.0         /* writes would wait for that long on the new site */
+constexpr int64_t POLL_US = 100'000;
+constexpr int64_t REQUEST_US = 10'000'000; /* the provider itself waits up to 5 s for the cluster */
+/* After so many votes have moved, a new writer answers sooner. */
+constexpr int64_t NEW_WRITER_US = 1'000'000;
+constexpr double MAX_LAG_S = 1.0; /* writes would wait for that long on the new site */
 
 struct switchover {
     struct ls_ctl_node *node;

@@ -13,10 +13,10 @@
 #include <string.h>
 #include <strings.h>
 
-#define POLL_US 50000
-#define REQUEST_US 10000000  /* the provider itself waits up to 5 s for the cluster */
-#define REPORT_US 3000000    /* members report once a second whether they are drained */
-#define NEW_WRITER_US 500000 /* a new writer answers on /writer after half of this */
+constexpr int64_t POLL_US = 50'000;
+constexpr int64_t REQUEST_US = 10'000'000; /* the provider itself waits up to 5 s for the cluster */
+constexpr int64_t REPORT_US = 3'000'000; /* members report once a second whether they are drained */
+constexpr int64_t NEW_WRITER_US = 500'000; /* a new writer answers on /writer after half of this */
 
 static bool any;
 static const char *site;

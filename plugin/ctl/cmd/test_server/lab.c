@@ -17,7 +17,7 @@
 /* A server whose purge thread was killed grows until the kernel ends some process. */
 #define MEMORY_MAX ((uint64_t)768 << 20)
 #define START_WAITS 4
-#define PATH_SIZE 256
+constexpr size_t PATH_SIZE = 256;
 
 struct path {
     char text[PATH_SIZE];

@@ -6,7 +6,7 @@
 #include "plugin/ctl/cmd/test_server/place.h"
 
 #define LS_LAB_NODES 3
-#define LS_LAB_POLL_US 20000
+constexpr int64_t LS_LAB_POLL_US = 20'000;
 /* Only a cluster with this setting has cluster.managed, whose syncs would hide what a crash takes.
  */
 #define LS_LAB_FLUSH "innodb-flush-log-at-trx-commit=1\n"

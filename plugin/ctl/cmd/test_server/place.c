@@ -15,7 +15,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define POLL_US 20000
+constexpr int64_t POLL_US = 20'000;
 #define PROGRAM_US (600 * 1000000LL)
 #define OUTPUT_MAX ((size_t)64 << 20)
 #define DIR_LENGTH_MAX 70 /* a socket's path has 107 bytes at most */

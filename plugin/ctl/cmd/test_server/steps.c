@@ -9,7 +9,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define SPIN_US 200
+constexpr int64_t SPIN_US = 200;
 #define SPINS 100
 
 struct ls_lab_session {

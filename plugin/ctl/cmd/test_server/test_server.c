@@ -11,7 +11,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define WAIT_MIN_US 5000000
+constexpr int64_t WAIT_MIN_US = 5'000'000;
 #define WAIT_MAX_US (3600 * 1000000LL)
 
 /* ---- an unknown series ---- */

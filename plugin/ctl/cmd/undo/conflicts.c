@@ -6,7 +6,7 @@
 #include "wsrep/os/file.h"
 
 #define ROWS_NAMED 10
-#define NAME_BYTES 300
+constexpr int NAME_BYTES = 300;
 
 enum ls_rc ls_undo_conflicts_open(struct ls_undo_plan *p, struct ls_error *err)
 {

@@ -16,7 +16,7 @@
 
 #define TRANSACTIONS_SHOWN 10
 #define SESSIONS_SHOWN 20
-#define EXCERPT_BYTES 120
+constexpr size_t EXCERPT_BYTES = 120;
 
 /* ---- advice to restore ---- */
 

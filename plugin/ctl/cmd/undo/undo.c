@@ -11,7 +11,7 @@
 #include <inttypes.h>
 #include <mysqld_error.h>
 
-#define CHECK_TIMEOUT_US 120000000
+constexpr int64_t CHECK_TIMEOUT_US = 120'000'000;
 
 static struct ls_ctl_list tables;
 static const char *conflicts_path;
