@@ -185,6 +185,7 @@ static void queue_foreign(struct ls_provider *p, struct ls_stream_event *ev, uin
     int64_t depends_on = res->pass ? res->depends_on : e->seqno - 1;
     struct ls_item item = ls_item_of_entry(e, ev->pin, res->pass, depends_on);
 
+    LS_ASSERT(item.depends_on < item.seqno); /* else it would wait for itself */
     ls_log_shed(ev->pin);
     ev->pin = NULL; /* the item's now, and the payload with it */
     ev->entry.payload = NULL;

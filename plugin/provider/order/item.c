@@ -1,12 +1,9 @@
 /* Makes APPLY items from entries of the write-set log. */
 #include "plugin/provider/order/item.h"
 
-#include "wsrep/base/assert.h"
-
 struct ls_item ls_item_of_entry(const struct ls_entry *e, struct ls_log_pin *pin, bool pass,
                                 int64_t depends_on)
 {
-    LS_ASSERT(depends_on < e->seqno); /* else it would wait for itself */
     return (struct ls_item){
         .type = LS_ITEM_APPLY,
         .pass = pass,

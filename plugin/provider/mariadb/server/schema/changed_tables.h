@@ -54,7 +54,7 @@ void ls_changed_tables_note_named(const char *schema, const char *table);
 /* Notes a step of a statement that may change tables. Without a watch, all count as changed. */
 void ls_changed_tables_note_ddl(void);
 /* Declares that ls_changed_tables_note_sync() follows each sync of the server from now on. Without
- * that and without a watch, all tables count as changed at all times. hooks/callbacks.c calls
+ * that and without a watch, all tables count as changed at all times. hooks/sync_callback.c calls
  * it once, when it is installed. */
 void ls_changed_tables_follow_syncs(void);
 /* Notes DDL if this thread's statement, for which the server has just synced, can change a
