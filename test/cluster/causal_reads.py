@@ -44,6 +44,14 @@ def hold_back_ddl():
     return value
 
 
+def hold_back_sequence():
+    """The same, with a commit that needs a sequence which the second server has not opened."""
+    gate.execute("FLUSH LOCAL TABLES")
+    gate.execute("LOCK TABLES t.gate READ")
+    return run(writer, ["BEGIN", "INSERT INTO t.gate VALUES ()", "INSERT INTO t.numbered VALUES ()",
+                        "UPDATE t.r SET v = v + 1", READ, "COMMIT"])
+
+
 def queue_lock() -> None:
     """Leaves a LOCK TABLES waiting for the table, so that the applier will wait behind it."""
     locker = Connection(sys.argv[2])
@@ -164,6 +172,14 @@ for start in [], [RESET]:
     sees(*start, "UPDATE t.r SET v = v", READ, meanwhile=queue_lock)
     ends_at_kill(*start, "UPDATE t.r SET v = v")
 waits_once(RESET, "UPDATE t.own, t.r SET v = v")
+for statement in READ, "UPDATE t.r SET v = v WHERE @v := v":
+    sees("SAVEPOINT s", statement, "SELECT COALESCE(@v, v) FROM t.r",
+         before=["INSERT INTO t.own VALUES ()", "SET autocommit = 0"])
+sees("SHOW VARIABLES WHERE Variable_name = 'port' AND (SELECT COUNT(*) FROM t.own) < 0", READ,
+     before=["SET autocommit = 0"])
+sees("INSERT INTO t.numbered VALUES ()", READ, hold=hold_back_sequence)
+waits_once("INSERT INTO t.rated VALUES (), ()")
+waits_once("SET @v = t.selects()")
 waits_once("INSERT INTO t.orders VALUES (), (), ()")
 waits_once("SET @n = (SELECT COUNT(*) FROM t.own, t.r)")
 waits_once("SET autocommit = 0", "INSERT INTO t.own VALUES ()", "DELETE FROM t.own", f"SET @v = ({READ})", READ)
@@ -183,4 +199,5 @@ for mode in "WITH READ LOCK", "FOR EXPORT":
 for first in [], ["SET NAMES utf8mb4"], ["SELECT 1"], ["BEGIN"], ["SET autocommit = 0"], ["LOCK TABLES t.r READ"]:
     sees(RESET, *first, READ)
 sees(RESET, "START TRANSACTION READ ONLY", "SELECT 1", READ)
+sees(RESET, "START TRANSACTION WITH CONSISTENT SNAPSHOT", READ)
 sees(READ, before=[RESET, READ])

@@ -35,6 +35,8 @@ SCHEMA = [
     "CREATE FUNCTION peek(n INT) RETURNS INT BEGIN DECLARE x INT; SELECT id INTO x FROM rooms WHERE id = n; "
     "DELETE FROM rooms WHERE id = -n; RETURN x; END",
     "CREATE PROCEDURE assign(n INT) BEGIN DECLARE x INT; SET x = (SELECT id FROM rooms WHERE id = n FOR UPDATE); END",
+    "CREATE PROCEDURE branch(n INT) IF EXISTS (SELECT id FROM rooms WHERE id = n FOR UPDATE) THEN DO 0; END IF",
+    "CREATE VIEW every_room AS SELECT * FROM rooms",
 ]
 
 
@@ -58,6 +60,9 @@ FORMS = [
     f"INSERT INTO copies {room(1)}",
     "DO take(1)",
     "CALL assign(1)",
+    "CALL branch(1)",
+    f"CREATE TEMPORARY TABLE taken {room(1)}",
+    f"UPDATE jobs SET done = done WHERE id = ({room(1)})",
     "UPDATE rooms SET v = v + 1 WHERE id = 1",
     f"SET wsrep_trx_fragment_size = 1;{room(1)}",
 ]
@@ -77,6 +82,12 @@ PAIRS = [
       for order, passed in (("ASC", 2), ("DESC", 8)) for row in (5, passed)),
     (room(1), "SELECT v FROM rooms WHERE id = 1", False),
     (room(1), "DO peek(1)", False),
+    # A write is no locking read, whatever its text says.
+    (room(1), "SET STATEMENT max_statement_time = 50 FOR UPDATE rooms SET v = v WHERE id = 1", False),
+    (room(1), "UPDATE every_room SET v = v WHERE id = 1", False),
+    (room(1), "UPDATE rooms r JOIN jobs j USING (id) SET r.v = r.v WHERE id = 1", False),
+    (room(1), "INSERT INTO rooms (id) VALUES (1) ON DUPLICATE KEY UPDATE v = v", False),
+    (room(1), f"UPDATE rooms SET v = v WHERE id = 1 AND EXISTS ({room(7)})", False),
     ("SELECT NEXTVAL(s)", "SELECT NEXTVAL(s)", False),
     (room(50), "DELETE FROM rooms WHERE id = 50", True),
 ]
@@ -93,9 +104,9 @@ def connect(node: int) -> Connection:
     return connection
 
 
-def begin(node: int, statements: str) -> Connection:
+def begin(node: int, statements: str, start: str = "BEGIN") -> Connection:
     connection = connect(node)
-    for statement in "BEGIN", *statements.split(";"):
+    for statement in start, *statements.split(";"):
         connection.execute(statement)
     return connection
 
@@ -120,9 +131,9 @@ def await_applied(node: int) -> None:
     connect(node).execute("SELECT COUNT(*) FROM booked")
 
 
-def one_after_the_other(winner: str, loser: str, excludes: bool) -> None:
+def one_after_the_other(winner: str, loser: str, excludes: bool, start: str = "BEGIN") -> None:
     """Both have their locks. The second commits when its node has applied the first."""
-    second, first = begin(1, loser), begin(0, winner)
+    second, first = begin(1, loser, start), begin(0, winner, start)
     expect(f"{winner} before {loser}: the first commits", True, commits(first))
     if "fragment" not in loser:
         await_applied(1)
@@ -134,6 +145,7 @@ def forms() -> None:
         one_after_the_other(form, room(1), True)
         one_after_the_other(room(1), form, True)
         one_after_the_other(room(7), form, False)
+        one_after_the_other(form, form, True, start="SET autocommit = 0")
     for first, second, excludes in PAIRS:
         one_after_the_other(first, second, excludes)
 
@@ -159,6 +171,12 @@ def moments() -> None:
     reader.execute("COMMIT")
     expect("the seqno after a transaction that only reads", before, last_committed())
     expect("a writer beside it commits", True, commits(writer))
+
+    # The server itself begins no wsrep transaction for SET, so an applier could not abort this holder of a shared lock.
+    idle = begin(1, "SET @v = (SELECT v FROM rooms WHERE id = 1)", start="SET autocommit = 0")
+    connect(0).execute("UPDATE rooms SET v = v + 1 WHERE id = 1")
+    await_applied(1)
+    expect("an idle holder of a row that another node has changed commits", False, commits(idle))
 
     # Node 2 applies nothing, so only certification can find the conflict.
     gate, second = connect(1), begin(1, room(1))

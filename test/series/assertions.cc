@@ -84,6 +84,7 @@ INLINE void check_row()
     ROW(create_table_engine_at, AT(Sql_cmd_create_table, m_storage_engine_name));
     ROW(scans_to_range, DISTANCE(read_first_row, read_range_first));
     ROW(client_flag_to_retries, AT(THD, wsrep_retry_counter) - AT(THD, wsrep_client_thread));
+    ROW(announce_slot, WORD(PSI_v1, get_thread_statement_locker));
     ROW(sequence.increment, AT(SEQUENCE, increment));
     ROW(sequence.cache, AT(SEQUENCE, cache));
     ROW(sequence.round, AT(SEQUENCE, round));
@@ -212,6 +213,7 @@ INLINE void check_tables()
     ABOVE(LS_SHARE_SEQUENCE_WITHIN, WORD(TABLE_SHARE, sequence));
     ABOVE(LS_LIST_NAMES_WITHIN, WORD(TABLE_LIST, db));
     ABOVE(LS_LIST_TABLE_WITHIN, WORD(TABLE_LIST, table));
+    AT_MOST(LS_LIST_TABLE_WITHIN, WORDS(TABLE_LIST));
     AT_LEAST(LS_LOCK_ITEM_WORDS_MAX, WORDS(Item_func_get_lock));
     AT_LEAST(LS_LOCK_ITEM_WORDS_MAX, WORDS(Item_func_release_lock));
     AT_LEAST(LS_LOCK_ITEM_WORDS_MAX, WORDS(Item_func_is_free_lock));
@@ -397,7 +399,6 @@ INLINE void check_objects()
     FIELD(ls_server_net, buffer_end, NET, buff_end);
     FIELD(ls_server_net, packet, NET, read_pos);
     FIELD(ls_server_net, fd, NET, fd);
-    FIELD(ls_server_net, packet_number, NET, pkt_nr);
     FIELD(ls_server_net, server_status, NET, return_status);
     FIELD(ls_server_net, connection, NET, thd);
     FIELD_FROM(ls_server_statement, id, Statement, id, AT(Statement, id));

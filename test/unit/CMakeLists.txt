@@ -119,6 +119,7 @@ ls_test(test_cert_links SOURCES certification/test_cert_links.c LINK ls_keys Pkg
 ls_test(test_key_shape SOURCES certification/test_key_shape.c LINK ls_keys PkgConfig::CMOCKA)
 ls_test(test_again SOURCES provider/test_again.c LINK ls_provider PkgConfig::CMOCKA)
 ls_test(test_backoff SOURCES provider/test_backoff.c LINK ls_provider PkgConfig::CMOCKA)
+ls_test(test_wait_state SOURCES provider/test_wait_state.c LINK ls_provider PkgConfig::CMOCKA)
 ls_test(test_objections SOURCES provider/test_objections.c LINK ls_provider PkgConfig::CMOCKA)
 ls_test(test_ddl_objections SOURCES provider/test_ddl_objections.c LINK ls_provider PkgConfig::CMOCKA)
 ls_test(test_commit_plan SOURCES provider/test_commit_plan.c LINK ls_provider PkgConfig::CMOCKA)

@@ -21,7 +21,7 @@
 #include "plugin/provider/mariadb/server/session/client_errors.h"
 #include "plugin/provider/mariadb/server/session/plain_answers.h"
 #include "plugin/provider/mariadb/server/session/session.h"
-#include "plugin/provider/mariadb/server/transparent/ended_transaction.h"
+#include "plugin/provider/mariadb/server/session/transaction_id.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/replica.h"
 #include "plugin/provider/node/restrictions.h"
@@ -114,7 +114,7 @@ wsrep_status_t ls_certify_append_key(wsrep_t *self, wsrep_ws_handle_t *handle,
         return WSREP_NOT_ALLOWED;
     }
     if (handle->trx_id == WSREP_UNDEFINED_TRX_ID &&
-        !ls_ended_transaction_resume(&handle->trx_id, count > 0 ? keys : NULL, type)) {
+        !ls_transaction_id_resume(&handle->trx_id, count > 0 ? keys : NULL, type)) {
         return WSREP_NOT_ALLOWED;
     }
     struct ls_trx *trx = context_of(ls_node_of(self), handle);

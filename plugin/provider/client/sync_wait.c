@@ -257,18 +257,37 @@ static wsrep_status_t wait_upto(struct ls_provider *p, const wsrep_gtid_t *upto,
     return rc == LS_OK ? WSREP_OK : WSREP_TRX_MISSING;
 }
 
-wsrep_status_t ls_sync_wait(wsrep_t *self, wsrep_gtid_t *upto, int timeout_s, wsrep_gtid_t *gtid)
+/* Without a position, the server also asks for the request's further statements. */
+static wsrep_status_t wait_for_session(wsrep_t *self, int timeout_s, wsrep_gtid_t *gtid)
 {
     struct ls_provider *p = ls_node_of(self);
 
-    if (upto == NULL && (ls_read_session_needs_no_wait() || reads_under_lock(p))) {
-        if (gtid != NULL) { /* with a position, the query's further statements would not wait */
-            *gtid = (wsrep_gtid_t){.seqno = WSREP_SEQNO_UNDEFINED};
-        }
+    if (gtid != NULL) {
+        *gtid = (wsrep_gtid_t){.seqno = WSREP_SEQNO_UNDEFINED};
+    }
+    if (!ls_read_session_begin_call()) {
+        return WSREP_OK;
+    }
+    if (reads_under_lock(p)) {
+        (void)ls_read_session_end_call(true);
         return WSREP_OK;
     }
     ls_server_wait_begin();
-    wsrep_status_t rc = upto != NULL ? wait_upto(p, upto, timeout_s) : wait_causal(p, timeout_s);
+    const wsrep_status_t rc = wait_causal(p, timeout_s);
+    ls_server_wait_end();
+    if (!ls_read_session_end_call(rc == WSREP_OK) && rc == WSREP_OK && gtid != NULL) {
+        ls_sync_wait_last_committed(self, gtid);
+    }
+    return rc;
+}
+
+wsrep_status_t ls_sync_wait(wsrep_t *self, wsrep_gtid_t *upto, int timeout_s, wsrep_gtid_t *gtid)
+{
+    if (upto == NULL) {
+        return wait_for_session(self, timeout_s, gtid);
+    }
+    ls_server_wait_begin();
+    const wsrep_status_t rc = wait_upto(ls_node_of(self), upto, timeout_s);
     ls_server_wait_end();
     if (rc == WSREP_OK && gtid != NULL) {
         ls_sync_wait_last_committed(self, gtid);

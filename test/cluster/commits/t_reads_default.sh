@@ -12,12 +12,22 @@ must sql 1 "CREATE DATABASE t; USE t; CREATE TABLE gate (id SERIAL); CREATE TABL
     INSERT INTO r VALUES (1, 0); CREATE VIEW w AS SELECT v FROM r; CREATE FUNCTION f() RETURNS INT READS SQL DATA RETURN (SELECT v FROM r);
     CREATE TABLE orders (id SERIAL); CREATE TABLE stays (id INT, a DATE, b DATE, PERIOD FOR p (a, b), PRIMARY KEY (id, p WITHOUT OVERLAPS));
     INSERT INTO stays VALUES (0, '2020-01-01', '2020-01-02'); CREATE TRIGGER books AFTER INSERT ON orders FOR EACH ROW UPDATE stays SET id = NEW.id;
+    CREATE SEQUENCE s NOCACHE; CREATE TABLE numbered (id BIGINT PRIMARY KEY DEFAULT NEXTVAL(s)); CREATE TABLE rated (id SERIAL);
     CREATE USER owner@localhost; GRANT ALL ON t.* TO owner@localhost"
 must client 1 --delimiter=// t -e "CREATE VIEW sys.of_user AS SELECT v FROM t.r// CREATE PROCEDURE keep(n INT) SET @v = n//
+    CREATE TRIGGER rates AFTER INSERT ON rated FOR EACH ROW SELECT v INTO @rate FROM r//
+    CREATE FUNCTION selects() RETURNS INT BEGIN SELECT v INTO @rate FROM r; RETURN @rate; END//
     CREATE PROCEDURE branch() BEGIN SET @v = 0; WHILE @v < (SELECT v FROM r) DO SET @v = @v + 1; END WHILE; END"
 must tables_equal "1 2" t.r
 expect_silent "reads wait where they must, and nowhere else" \
     timeout 200 python3 "$LS_ROOT/test/cluster/causal_reads.py" "$(node_dir 1)/sock" "$(node_dir 2)/sock"
+
+later_times() {
+    client 1 --delimiter=// --skip-column-names t -e "SET @a = NOW(6); DO SLEEP(0.01); SET @b = NOW(6); DO SLEEP(0.01);
+        EXECUTE IMMEDIATE 'SET @c = NOW(6)'; DO SLEEP(0.01); SELECT @a < @b, @b < @c, @c < NOW(6) FROM r;
+        SET timestamp = 1000; DO 0; SELECT UNIX_TIMESTAMP()//" | xargs
+}
+expect_same "each statement of a query has its own time, unless the session has set one" "1 1 1 1000" "$(later_times)"
 
 expect "an owner creates a trigger and a function" client 1 --user owner t \
     -e "CREATE TRIGGER b BEFORE INSERT ON own FOR EACH ROW SET @n = 1; CREATE FUNCTION g() RETURNS INT RETURN 1"

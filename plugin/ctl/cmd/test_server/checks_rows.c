@@ -221,6 +221,26 @@ void ls_lab_check_streams(struct ls_lab *l)
     ls_lab_all_have(l, IDS, "1", "the local transaction is lost");
 }
 
+/* A server that was built without the performance schema has no slot for the time. */
+static void check_session(struct ls_lab *l, struct ls_lab_session *s)
+{
+#define WAITS                                                                                      \
+    "(SELECT VARIABLE_VALUE + 0 FROM information_schema.GLOBAL_STATUS WHERE VARIABLE_NAME = "      \
+    "'WSREP_CAUSAL_READS')"
+    ls_lab_reset(s);
+    ls_lab_do(s, "SET wsrep_sync_wait = 1, @a = " WAITS "\nBEGIN\nSET @b = " WAITS "\nROLLBACK");
+    if (strcmp(ls_lab_do(s, "SELECT @b > @a"), "1") != 0) {
+        ls_lab_end(l, LS_LAB_FAILS, "a connection that was reset makes no causal wait");
+    }
+    ls_lab_do_together(s, "SET @a = NOW(6); DO SLEEP(0.01); SET @b = NOW(6)");
+    if (strcmp(ls_lab_do(s, "SELECT @b > @a OR COUNT(*) = 0 FROM information_schema.ENGINES WHERE "
+                            "ENGINE = 'PERFORMANCE_SCHEMA'"),
+               "1") != 0) {
+        ls_lab_end(l, LS_LAB_FAILS, "a later statement of a query has the time of the first");
+    }
+#undef WAITS
+}
+
 void ls_lab_check_waits(struct ls_lab *l)
 {
     struct ls_lab_session *s = ls_lab_open(l, 1), *other = ls_lab_open(l, 1);
@@ -232,6 +252,7 @@ void ls_lab_check_waits(struct ls_lab *l)
     ls_lab_expect(other, "SHOW PROCESSLIST", 0, "a waiting commit keeps its place in the pool");
     ls_lab_do(holder, "UNLOCK TABLES");
     ls_lab_finish(s, 0, "the commit that has waited");
+    check_session(l, other);
 }
 
 /* A search from the table's start for each row reads 500,500 rows for the update alone. */

@@ -116,6 +116,36 @@ const char *ls_lab_do(struct ls_lab_session *s, const char *fmt, ...)
     return value_of(s);
 }
 
+static void expect_success(struct ls_lab_session *s, bool has_succeeded)
+{
+    if (!has_succeeded) {
+        ls_lab_end(s->lab, LS_LAB_UNTESTED, "cannot prepare the check: on node%d, %s", s->node,
+                   mysql_error(s->sql->mysql));
+    }
+}
+
+void ls_lab_reset(struct ls_lab_session *s)
+{
+    if (s->lab->verdict == LS_LAB_HOLDS) {
+        expect_success(s, mysql_reset_connection(s->sql->mysql) == 0);
+    }
+}
+
+void ls_lab_do_together(struct ls_lab_session *s, const char *statements)
+{
+    if (s->lab->verdict != LS_LAB_HOLDS) {
+        return;
+    }
+    MYSQL *mysql = s->sql->mysql;
+    bool has_succeeded = mysql_set_server_option(mysql, MYSQL_OPTION_MULTI_STATEMENTS_ON) == 0 &&
+                         mysql_query(mysql, statements) == 0;
+
+    while (has_succeeded && mysql_more_results(mysql)) {
+        has_succeeded = mysql_next_result(mysql) == 0;
+    }
+    expect_success(s, has_succeeded);
+}
+
 void ls_lab_await(struct ls_lab_session *s, const char *query)
 {
     LS_AUTO char *why =

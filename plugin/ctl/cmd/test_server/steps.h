@@ -25,6 +25,11 @@ void ls_lab_await(struct ls_lab_session *s, const char *query);
 /* How many rows of the last result have this text in some column. */
 int ls_lab_rows_with(struct ls_lab_session *s, const char *text);
 
+/* Resets the connection, as a pool does. */
+void ls_lab_reset(struct ls_lab_session *s);
+/* Sends statements that have no result, and end at once, as one query. */
+void ls_lab_do_together(struct ls_lab_session *s, const char *statements);
+
 /* In the background. */
 void ls_lab_begin(struct ls_lab_session *s, const char *statement);
 /* The same again and again, until ls_lab_finish() or an error other than 1213. */

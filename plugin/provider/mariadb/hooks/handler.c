@@ -6,7 +6,6 @@
 #include "plugin/provider/mariadb/hooks/handler_slots.h"
 #include "plugin/provider/mariadb/hooks/id_steps.h"
 #include "plugin/provider/mariadb/hooks/locking_reads.h"
-#include "plugin/provider/mariadb/hooks/own_time.h"
 #include "plugin/provider/mariadb/hooks/read_session.h"
 #include "plugin/provider/mariadb/hooks/row_search.h"
 #include "plugin/provider/mariadb/hooks/sequence_statements.h"
@@ -110,16 +109,17 @@ static int lock(void *handler, void *connection, int type)
     if (ls_formula_tables_refuse_lock(handler, type)) {
         return LS_HA_ERR_INTERNAL_ERROR;
     }
-    ls_locking_reads_note_lock(handler, type);
     ls_row_search_forget(handler);
     ls_sequence_locks_end();
     if (type == LS_F_UNLCK) {
+        ls_locking_reads_note_lock(handler, type);
         ls_read_session_unlock(handler);
         ls_locked_handlers_remove(handler);
         return ls_usual.lock(handler, connection, type);
     }
-    int error = ls_read_session_lock(connection, handler);
+    int error = ls_read_session_lock(connection, handler, type);
     if (error == 0 && (error = ls_usual.lock(handler, connection, type)) == 0) {
+        ls_locking_reads_note_lock(handler, type);
         ls_locked_handlers_add(handler);
     } else {
         ls_read_session_unlock(handler);
@@ -135,6 +135,7 @@ static int begin_statement(void *handler, void *connection, int type)
     if (ls_formula_tables_refuse_statement(handler, type)) {
         return LS_HA_ERR_INTERNAL_ERROR;
     }
+    ls_read_session_use(connection, handler, type);
     ls_locking_reads_note_statement(handler, type);
     return ls_usual.begin_statement(handler, connection, type);
 }
@@ -147,7 +148,6 @@ static int extra(void *handler, int what)
             return LS_HA_ERR_INTERNAL_ERROR;
         }
         ls_sequence_locks_open(handler);
-        ls_own_time_note_open();
     } else if (what == LS_HA_EXTRA_NO_READCHECK) {
         ls_formula_tables_note_open(handler);
     } else if (what == LS_HA_EXTRA_NO_IGNORE_DUP_KEY) {
@@ -358,10 +358,9 @@ bool ls_hook_handler(void)
 
     if (ls_series() == NULL || !ls_isolation_find() || !ls_lock_holders_known() ||
         !find_anchors(&at) || !ls_generated_ids_find() || !wrap_reads(&at) || !wrap_writes(&at) ||
-        !wrap_partitions(&at)) {
+        !wrap_partitions(&at) || !ls_read_session_sees_locks()) {
         return false;
     }
-    ls_read_session_sees_locks();
     ls_sequence_locks_see(LS_SEQUENCE_LOCK_TAKEN);
     atomic_store(&is_hooked, true);
     return true;

@@ -14,9 +14,11 @@
 #include "plugin/provider/mariadb/hooks/local_writes.h"
 #include "plugin/provider/mariadb/hooks/locking_reads.h"
 #include "plugin/provider/mariadb/hooks/named_locks.h"
+#include "plugin/provider/mariadb/hooks/own_time.h"
 #include "plugin/provider/mariadb/hooks/prepared_statement.h"
 #include "plugin/provider/mariadb/hooks/read_lock.h"
 #include "plugin/provider/mariadb/hooks/redo_write.h"
+#include "plugin/provider/mariadb/hooks/reset.h"
 #include "plugin/provider/mariadb/hooks/row_search.h"
 #include "plugin/provider/mariadb/hooks/sequence_statements.h"
 #include "plugin/provider/mariadb/hooks/sequence_values.h"
@@ -67,6 +69,13 @@ static const struct hook hooks[] = {
      .purpose = "Notes the settings under which DDL is prepared",
      .verified = "Exactly one slot of the exported virtual table has that exported function",
      .check = "equal-ddl"},
+    {.name = "reset",
+     .install = ls_hook_reset,
+     .stage = LS_HOOKS_AT_INIT,
+     .set = LS_FOR_SAFETY,
+     .purpose = "Keeps the causal waits of a connection that a pool has reset",
+     .verified = "Exactly one slot of the exported virtual table has that exported function",
+     .check = "waits"},
     {.name = "event-job",
      .install = ls_hook_event_job,
      .stage = LS_HOOKS_AT_INIT,
@@ -155,8 +164,8 @@ static const struct hook hooks[] = {
      .set = LS_FOR_SAFETY,
      .purpose =
          "Refuses or corrects rows that the server would not replicate, and makes the causal waits "
-         "that it omits. Keeps writers out of a partitioned table that is copied. Gives a later "
-         "statement of a query its own time, and lets a dump lock sequences",
+         "that it omits. Keeps writers out of a partitioned table that is copied, and lets a dump "
+         "lock sequences",
      .verified = "Seven inherited functions stand at known distances from these slots, and a new "
                  "handler has the known values before the field of the id",
      .check = "answers"},
@@ -263,6 +272,14 @@ static const struct hook hooks[] = {
      .purpose = "Accepts a sequence with both a cache and an increment",
      .verified = "One slot of each exported virtual table has a function of that name",
      .check = "transparent-sequences"},
+    {.name = "own-time",
+     .install = ls_hook_own_time,
+     .stage = LS_HOOKS_ENGINES_UP,
+     .set = 0,
+     .purpose = "Gives each statement of a query its own time",
+     .verified = "The series' row has the slot, and the wrapper acts only if its first argument "
+                 "lies in the connection",
+     .check = "waits"},
     {.name = "redo-write",
      .install = ls_hook_redo_write,
      .stage = LS_HOOKS_ENGINES_UP,

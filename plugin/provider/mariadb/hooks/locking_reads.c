@@ -1,8 +1,7 @@
 /* See locking_reads.h.
  *
  * InnoDB locks the rows that it reads exclusively if the statement has locked their table for
- * writing. An UPDATE or DELETE does that too, so a statement that writes rows counts as a locking
- * read only if its text has FOR UPDATE.
+ * writing. An UPDATE or DELETE does that too, so a table that the statement changes is left out.
  *
  * The server calls unlock_row for a row that fails its condition. Such a row is left out, although
  * InnoDB may keep its lock: two workers of a queue pass over the same finished jobs. The call means
@@ -13,17 +12,19 @@
 #include "plugin/provider/mariadb/hooks/locking_reads.h"
 
 #include "plugin/provider/mariadb/hooks/handler_slots.h"
+#include "plugin/provider/mariadb/hooks/parsed.h"
 #include "plugin/provider/mariadb/server/abi/series.h"
 #include "plugin/provider/mariadb/server/abi/server.h"
 #include "plugin/provider/mariadb/server/abi/symbols.h"
+#include "plugin/provider/mariadb/server/abi/table_use.h"
 #include "plugin/provider/mariadb/server/schema/open_table.h"
 #include "plugin/provider/mariadb/server/schema/table_traits.h"
 #include "plugin/provider/mariadb/server/session/session.h"
 #include "plugin/provider/mariadb/server/session/statement_session.h"
+#include "plugin/provider/mariadb/server/session/transaction_id.h"
 #include "plugin/provider/mariadb/server/transparent/row_claims.h"
 #include "plugin/provider/mariadb/server/transparent/transparent.h"
 #include "plugin/server/constants.h"
-#include "plugin/sql/lexer.h"
 
 #include <stdatomic.h>
 #include <string.h>
@@ -31,7 +32,6 @@
 #define TABLES_MAX 64   /* a join has at most 61 */
 #define PENDING_MAX 128 /* a further row is claimed at once */
 #define POSITION_MAX 4096
-#define NO_TRANSACTION UINT64_MAX
 
 static _Atomic size_t position_word; /* of handler::ref, which dup_ref follows; 0: no hook */
 
@@ -67,7 +67,7 @@ static uint64_t present_transaction(void)
     return connection != NULL && ls_symbols.replicates(connection) &&
                    ls_symbols.is_local(connection)
                ? ls_symbols.transaction_id(connection)
-               : NO_TRANSACTION;
+               : LS_NO_TRANSACTION;
 }
 
 static struct table *find_table(const void *handler)
@@ -147,7 +147,7 @@ static bool describe(struct table *t)
     return true;
 }
 
-static bool reads_for_update(void)
+static bool reads_for_update(const struct table *t)
 {
     if (ls_statement_session_follows_primary()) {
         return false;
@@ -155,10 +155,9 @@ static bool reads_for_update(void)
     if (ls_session_command() != LS_COMMAND_ROWS) {
         return true;
     }
-    const struct ls_sql_text text = ls_statement_session_text();
-    struct ls_lexer s = ls_lexer_begin(&text);
+    const struct ls_parsed *p = ls_parsed_find(ls_server_connection());
 
-    return ls_lexer_seek(&s, "FOR UPDATE");
+    return p == NULL || ls_table_use_only_reads((const void *)p->table, t->top);
 }
 
 /* Without space for the table, a locking read claims all of its rows. */
@@ -168,7 +167,7 @@ static void add_table(const void *handler, uint64_t trx_id, unsigned locks)
 
     if (t.top != NULL && own.count < TABLES_MAX) {
         own.tables[own.count++] = t;
-    } else if (t.top != NULL && locks == 0 && reads_for_update() && describe(&t)) {
+    } else if (t.top != NULL && locks == 0 && reads_for_update(&t) && describe(&t)) {
         t.row.is_read = true;
         t.row.has_row_hash = false;
         t.row.moment = ls_row_claims_moment();
@@ -194,7 +193,7 @@ void ls_locking_reads_note_lock(const void *handler, int type)
         struct table *t = find_table(handler);
         if (t != NULL) {
             t->locks += t->locks > 0 ? 1 : 2; /* under LOCK TABLES, this is a clone */
-        } else if (type == LS_F_WRLCK && trx_id != NO_TRANSACTION) {
+        } else if (type == LS_F_WRLCK && trx_id != LS_NO_TRANSACTION) {
             add_table(handler, trx_id, 1);
         }
     }
@@ -210,7 +209,7 @@ void ls_locking_reads_note_statement(const void *handler, int type)
     if (t != NULL) {
         flush(t, NULL);
         t->reads = writes ? UNKNOWN : PLAIN;
-    } else if (writes && trx_id != NO_TRANSACTION) {
+    } else if (writes && trx_id != LS_NO_TRANSACTION) {
         add_table(handler, trx_id, 0);
     }
 }
@@ -241,7 +240,7 @@ bool ls_locking_reads_begin(const void *handler)
     struct table *t = own.count > 0 && !own.is_reading ? find_table(handler) : NULL;
 
     if (t != NULL && t->reads == UNKNOWN) {
-        t->reads = reads_for_update() && describe(t) ? LOCKING : PLAIN;
+        t->reads = reads_for_update(t) && describe(t) ? LOCKING : PLAIN;
     }
     if (t == NULL || t->reads != LOCKING) {
         return false;
@@ -284,7 +283,7 @@ void ls_locking_reads_note_write(void *handler, const uint8_t *row)
 {
     const uint64_t trx_id = present_transaction();
 
-    if (trx_id == NO_TRANSACTION) {
+    if (trx_id == LS_NO_TRANSACTION) {
         return;
     }
     struct table unlisted = {.top = ls_open_table_handler(handler)}, *t = find_table(handler);

@@ -1,44 +1,29 @@
-/* A statement opens its tables before it evaluates anything. */
+/* Takes the place of get_thread_statement_locker in the table of the performance schema, which the
+ * server calls also while that is off. It is the only call through a slot between the slow log of
+ * one statement, which needs the old time, and the parser of the next. */
 #include "plugin/provider/mariadb/hooks/own_time.h"
 
-#include "plugin/provider/mariadb/hooks/parsed.h"
+#include "plugin/provider/mariadb/hooks/slots.h"
+#include "plugin/provider/mariadb/server/abi/series.h"
 #include "plugin/provider/mariadb/server/abi/server.h"
+#include "plugin/provider/mariadb/server/abi/slot_table.h"
 #include "plugin/provider/mariadb/server/abi/symbols.h"
-#include "plugin/provider/mariadb/server/session/client_socket.h"
-#include "plugin/provider/mariadb/server/session/session.h"
 
 #include <stdint.h>
 
 #define ASSIGNMENT_WORDS_MAX 32
 
-/* The statement that this thread has last given a time, and that time. */
-static thread_local struct {
-    const void *statement;
-    int64_t seconds;
-    uint32_t microseconds;
-} given;
+/* The function has four parameters. No function beside it has more than six. */
+static void *(*usual)(uintptr_t state, uintptr_t b, uintptr_t c, uintptr_t d, uintptr_t e,
+                      uintptr_t f);
 
-/* DDL has sent its time to the other nodes by now. A trigger keeps that of its statement, and the
- * server sets the time of a procedure's statements itself. */
-static bool is_later_statement(void *connection)
+/* The first statement is announced before the connection has its command. A stored program keeps
+ * the state of its statements on the stack, and the server sets their time where that is due. */
+static bool is_later_statement(void *connection, uintptr_t state)
 {
-    const struct ls_symbols *s = &ls_symbols;
-
-    if (!ls_server_executes_query() || !ls_client_socket_has_answered() || s->replicates == NULL ||
-        s->is_local == NULL || !s->replicates(connection) || !s->is_local(connection)) {
-        return false;
-    }
-    const struct ls_parsed *p = ls_parsed_find(connection);
-    return p != NULL && ls_parsed_is_outermost(p, connection);
-}
-
-static bool has_its_time(void)
-{
-    uint32_t microseconds = 0;
-
-    return !ls_session_microseconds(&microseconds) ||
-           (given.statement == ls_session_statement() && given.seconds == ls_session_seconds() &&
-            given.microseconds == microseconds);
+    return ls_server_executes_query() &&
+           state - (uintptr_t)connection < ls_server_connection_size(connection) &&
+           ls_symbols.replicates(connection) && ls_symbols.is_local(connection);
 }
 
 /* Does what SET timestamp = 0 does. Wherever the server looks in the assignment, it finds a value
@@ -53,17 +38,25 @@ static void take_present_time(void *connection)
     (void)ls_symbols.set_time(NULL, connection, assignment);
 }
 
-void ls_own_time_note_open(void)
+static void *announce(uintptr_t state, uintptr_t b, uintptr_t c, uintptr_t d, uintptr_t e,
+                      uintptr_t f)
 {
+    ls_slot_note(LS_SLOT_ANNOUNCE);
     void *connection = ls_server_connection();
 
-    if (connection == NULL || ls_symbols.set_time == NULL || ls_symbols.follows_clock == NULL ||
-        !is_later_statement(connection) || !ls_symbols.follows_clock(NULL, connection) ||
-        has_its_time()) {
-        return;
+    if (is_later_statement(connection, state) && ls_symbols.follows_clock(NULL, connection)) {
+        take_present_time(connection);
     }
-    take_present_time(connection);
-    given.statement = ls_session_statement();
-    given.seconds = ls_session_seconds();
-    (void)ls_session_microseconds(&given.microseconds);
+    return usual(state, b, c, d, e, f);
+}
+
+bool ls_hook_own_time(void)
+{
+    if (ls_series() == NULL || ls_symbols.instruments == NULL) {
+        return false;
+    }
+    void **slot = *ls_symbols.instruments + ls_series()->announce_slot;
+
+    usual = (typeof(usual))*(ls_slot_function **)slot;
+    return ls_slot_replace((void *)slot, (ls_slot_function *)announce);
 }

@@ -14,10 +14,12 @@
 #include "plugin/provider/mariadb/server/abi/table_use.h"
 #include "plugin/provider/mariadb/server/locks/lock_waits.h"
 #include "plugin/provider/mariadb/server/schema/open_table.h"
-#include "plugin/provider/mariadb/server/session/client_socket.h"
 #include "plugin/provider/mariadb/server/session/session.h"
 #include "plugin/provider/mariadb/server/session/statement_session.h"
+#include "plugin/provider/mariadb/server/session/transaction_id.h"
+#include "plugin/provider/mariadb/server/session/wait_state.h"
 #include "plugin/server/constants.h"
+#include "plugin/sql/head.h"
 #include "plugin/sql/lexer.h"
 
 #include <stdatomic.h>
@@ -41,11 +43,9 @@ static thread_local struct {
     int64_t began_us; /* tells a CURRENT one from the session's next */
 } locking;
 
-/* The last SELECT on this thread has not waited, because of the tables that it names. */
-static thread_local bool is_exempt;
-/* The handler at which this thread's statement has waited, or NULL. A trigger can lock and unlock
- * further ones for each row. */
-static thread_local const void *waited_at;
+/* The handler at which this thread's CREATE TABLE ... SELECT has waited, or NULL. It stands for the
+ * transaction, which the server begins only when it has created the table. */
+static thread_local const void *copied;
 /* The connection whose write on this thread has ended its wait, because an applier needs its locks.
  */
 static thread_local const void *blocker;
@@ -68,10 +68,11 @@ void ls_read_session_watch(const struct ls_read_waiter *w, void *ctx)
     atomic_store(&waiter, sync_wait != NULL && dirty_reads != NULL ? w : NULL);
 }
 
-void ls_read_session_sees_locks(void)
+bool ls_read_session_sees_locks(void)
 {
-    atomic_store(&sees_locks, ls_lock_waits_known() && ls_symbols.abort_self != NULL &&
-                                  ls_symbols.request_rollback != NULL);
+    atomic_store(&sees_locks,
+                 ls_lock_waits_known() && ls_statement_session_init() && ls_wait_state_init());
+    return atomic_load(&sees_locks);
 }
 
 static unsigned own_setting(void *connection)
@@ -79,7 +80,18 @@ static unsigned own_setting(void *connection)
     return *(const unsigned *)(const void *)ls_symbols.session_slot(sync_wait, connection, NULL);
 }
 
-/* ---- statements that need no wait ---- */
+bool ls_read_session_waits(void)
+{
+    void *connection = ls_server_connection();
+    const bool *is_client = ls_connection_client_flag(connection);
+
+    return atomic_load(&waiter) != NULL && is_client != NULL && *is_client &&
+           (own_setting(connection) & LS_WSREP_SYNC_WAIT_BEFORE_READ) != 0 &&
+           ls_symbols.replicates(connection) &&
+           *(const char *)(const void *)ls_symbols.session_slot(dirty_reads, connection, NULL) == 0;
+}
+
+/* ---- the server's call ---- */
 
 /* A derived table has an empty schema, and its own tables are in the same list. */
 static bool is_of_server(const struct ls_server_table_use *use)
@@ -98,6 +110,10 @@ static bool is_of_server(const struct ls_server_table_use *use)
     return strcasecmp(t->db.str, "information_schema") == 0;
 }
 
+/* Whether the statement is a SELECT that names no stored function, and tables of
+ * information_schema, performance_schema and sys at most. False if its session has asked for the
+ * wait, by another value than the global one or by that for SHOW: programs use SELECT 1 to catch
+ * up. */
 static bool names_only_servers_tables(void)
 {
     void *connection = ls_server_connection();
@@ -120,23 +136,38 @@ static bool names_only_servers_tables(void)
     return t == NULL;
 }
 
-bool ls_read_session_needs_no_wait(void)
+/* ROLLBACK AND CHAIN asks while the transaction that it has ended still has its id. */
+static struct ls_wait_step step_of_call(void *connection)
 {
-    is_exempt = names_only_servers_tables();
-    return is_exempt;
+    const char *state = ls_symbols.transaction_state(connection);
+    const bool has_ended = strcmp(state, "aborted") == 0 || strcmp(state, "committed") == 0;
+
+    return ls_wait_state_step(ls_wait_state_get(connection), LS_WAIT_CALL,
+                              has_ended ? LS_NO_TRANSACTION
+                                        : ls_symbols.transaction_id(connection));
 }
 
-/* ---- the end of a wait with metadata locks ---- */
-
-/* A write reads too: the rows that it matches, their parents, and keys that must be unique. With
- * autocommit off, the first one also takes the place of BEGIN. */
-static bool is_unwaited_write(void *connection)
+/* A SELECT that is spared here waits if it takes a table of InnoDB, as through a view in sys. */
+bool ls_read_session_begin_call(void)
 {
-    const unsigned own_wait = ls_session_adds_rows() ? LS_WSREP_SYNC_WAIT_BEFORE_INSERT_REPLACE
-                                                     : LS_WSREP_SYNC_WAIT_BEFORE_UPDATE_DELETE;
+    void *connection = atomic_load(&sees_locks) ? ls_server_connection() : NULL;
 
-    return ls_session_command() == LS_COMMAND_ROWS && (own_setting(connection) & own_wait) == 0;
+    return (connection == NULL || (copied == NULL && step_of_call(connection).waits)) &&
+           !names_only_servers_tables();
 }
+
+bool ls_read_session_end_call(bool is_current)
+{
+    void *connection = atomic_load(&sees_locks) ? ls_server_connection() : NULL;
+
+    if (connection != NULL) {
+        ls_wait_state_set(connection,
+                          is_current ? step_of_call(connection).next : (struct ls_wait_state){});
+    }
+    return connection != NULL;
+}
+
+/* ---- a wait with metadata locks ---- */
 
 /* As after a BF abort, the server rolls the transaction back, and may repeat the statement. */
 static int yield(void *connection)
@@ -148,38 +179,37 @@ static int yield(void *connection)
 
 /* Returns 0, or the handler's error. An applier that needs the locks aborts and kills the statement
  * before it waits for them. One that is queued behind a LOCK TABLES does neither. */
-static int end_wait(void *connection, const void *handler, enum ls_read_wait result)
+static int wait_at_table(const struct ls_read_waiter *w, void *connection)
 {
+    const enum ls_read_wait result = !ls_read_session_waits() || w->has_current_lock(waiter_ctx)
+                                         ? LS_READ_CURRENT
+                                         : w->wait(waiter_ctx);
+
     if (result == LS_READ_CURRENT) {
-        waited_at = handler;
         return 0;
     }
     if (result != LS_READ_BLOCKS &&
         strcmp(ls_symbols.transaction_state(connection), "must_abort") != 0) {
         return ls_server_is_killed() ? LS_HA_ERR_ABORTED_BY_USER : LS_HA_ERR_LOCK_WAIT_TIMEOUT;
     }
-    blocker = is_unwaited_write(connection) ? connection : NULL;
-    return blocker != NULL ? yield(connection) : LS_HA_ERR_LOCK_DEADLOCK;
+    blocker = ls_session_command() == LS_COMMAND_ROWS ? connection : NULL;
+    return yield(connection);
 }
 
-/* ---- a connection that was reset ---- */
-
-/* Returns the server's flag of a client's connection if a reset has cleared it, or else NULL. */
-static bool *cleared_flag(void *connection)
+/* At a sequence's first open the server holds the sequence's own lock, and reads its row without a
+ * row lock or a snapshot. It lists the table among the connection's open ones only after that. Only
+ * sequences and partitioned tables have another handler around InnoDB's. */
+static bool is_being_opened(void *connection, const void *handler)
 {
-    bool *flag = ls_connection_client_flag(connection);
-    size_t size = 0;
+    struct ls_piece name[2];
+    int error = 0;
 
-    return flag != NULL && !*flag && ls_server_can_withhold_answer() &&
-                   ls_symbols.is_local(connection) && ls_client_socket_packet(&size) != NULL
-               ? flag
-               : NULL;
-}
-
-static bool asks_for(void *connection, unsigned kinds)
-{
-    return (own_setting(connection) & kinds) != 0 && ls_symbols.replicates(connection) &&
-           *(const char *)(const void *)ls_symbols.session_slot(dirty_reads, connection, NULL) == 0;
+    if (ls_open_table_handler(handler) == handler) {
+        return false;
+    }
+    return ls_open_table_name(handler, name) != LS_OPEN_TABLE_PERMANENT ||
+           (ls_symbols.find_write_locked(connection, name[0].data, name[1].data, &error) == NULL &&
+            error == LS_ER_TABLE_NOT_LOCKED);
 }
 
 static bool may_name(const struct ls_server_table_use *use, const struct ls_piece name[2])
@@ -194,9 +224,6 @@ static bool may_name(const struct ls_server_table_use *use, const struct ls_piec
  * When it locks the new table, the server has taken that out of the statement's list. */
 static bool is_source_of_copy(void *connection, const void *handler)
 {
-    if (!ls_session_creates_table()) {
-        return false;
-    }
     const struct ls_parsed *p = ls_parsed_find(connection);
     struct ls_piece name[2];
 
@@ -210,81 +237,73 @@ static bool is_source_of_copy(void *connection, const void *handler)
     return t != NULL;
 }
 
-static int wait_after_reset(const struct ls_read_waiter *w, void *connection, const void *handler,
-                            bool *flag)
+/* The server writes its own tables without a transaction, and means those rows to stay here. */
+static bool is_servers_write(const void *handler, bool writes)
 {
-    const unsigned kinds = LS_WSREP_SYNC_WAIT_BEFORE_READ |
-                           LS_WSREP_SYNC_WAIT_BEFORE_UPDATE_DELETE |
-                           LS_WSREP_SYNC_WAIT_BEFORE_INSERT_REPLACE;
-    const bool is_dml = ls_session_reads_rows() || ls_session_command() == LS_COMMAND_ROWS;
+    struct ls_piece name[2];
 
-    if (!(is_dml || ls_session_evaluates() || is_source_of_copy(connection, handler)) ||
-        ls_symbols.has_priority(connection, 0) != 0) {
+    return writes && ls_open_table_name(handler, name) == LS_OPEN_TABLE_PERMANENT &&
+           strcmp(name[0].data, "mysql") == 0;
+}
+
+static bool creates_temporary_table(void)
+{
+    if (!ls_session_creates_table()) {
+        return false;
+    }
+    const struct ls_sql_text text = ls_statement_session_text();
+
+    return ls_statement_parse(&text).temporary;
+}
+
+/* Returns the id of the connection's transaction, and begins one for a statement that is part of a
+ * transaction. DDL and maintenance commit by themselves, and get none. */
+static uint64_t join_transaction(void *connection, const void *handler, bool writes)
+{
+    const uint64_t id = ls_symbols.transaction_id(connection);
+
+    if (id != LS_NO_TRANSACTION) {
+        return id;
+    }
+    const bool is_due = ls_session_evaluates() || ls_session_reads_rows() ||
+                        ls_session_command() == LS_COMMAND_ROWS || creates_temporary_table();
+
+    return is_due && strcmp(ls_symbols.client_state(connection), "exec") == 0 &&
+                   !ls_statement_session_follows_primary() && !is_servers_write(handler, writes)
+               ? ls_transaction_id_begin(connection)
+               : LS_NO_TRANSACTION;
+}
+
+static int wait_before_rows(const struct ls_read_waiter *w, void *connection, const void *handler,
+                            bool writes)
+{
+    const uint64_t id = join_transaction(connection, handler, writes);
+
+    if (copied != NULL) {
         return 0;
     }
-    const int error =
-        asks_for(connection, kinds) ? end_wait(connection, handler, w->wait(waiter_ctx)) : 0;
+    if (ls_session_creates_table() && !is_source_of_copy(connection, handler)) {
+        return 0;
+    }
+    if (id == LS_NO_TRANSACTION) {
+        copied = ls_session_creates_table() ? handler : NULL;
+        return copied != NULL ? wait_at_table(w, connection) : 0;
+    }
+    const bool is_explicit = ls_symbols.test_options(connection, LS_OPTION_BEGIN) != 0;
+    const struct ls_wait_step step = ls_wait_state_step(
+        ls_wait_state_get(connection), is_explicit ? LS_WAIT_TABLE_AFTER_BEGIN : LS_WAIT_TABLE, id);
+    const int error = step.waits ? wait_at_table(w, connection) : 0;
 
-    *flag = error == 0;
+    ls_wait_state_set(connection, error == 0 ? step.next : (struct ls_wait_state){});
     return error;
-}
-
-/* ---- reads that are no SELECT ---- */
-
-/* A view in sys can have any table. */
-static bool is_of_user(const void *handler)
-{
-    struct ls_piece name[2];
-
-    return ls_open_table_name(handler, name) == LS_OPEN_TABLE_PERMANENT &&
-           strcmp(name[0].data, "mysql") != 0;
-}
-
-/* A stream's commit removes its fragments from this table. The server has ended the transaction by
- * then, and shows no command, as for an expression. */
-static bool is_streaming_log(const void *handler)
-{
-    struct ls_piece name[2];
-
-    return ls_open_table_name(handler, name) == LS_OPEN_TABLE_PERMANENT &&
-           strcmp(name[0].data, "mysql") == 0 && strcmp(name[1].data, "wsrep_streaming_log") == 0;
-}
-
-static bool lacks_wait(void *connection, const void *handler)
-{
-    const bool is_due = (ls_session_evaluates() && !is_streaming_log(handler)) ||
-                        is_unwaited_write(connection) || is_source_of_copy(connection, handler) ||
-                        (is_exempt && ls_session_selects() && is_of_user(handler));
-
-    return is_due && ls_server_can_withhold_answer() && ls_symbols.is_local(connection) &&
-           ls_read_session_waits() && !ls_session_is_in_transaction();
-}
-
-static int wait_before_rows(const struct ls_read_waiter *w, void *connection, const void *handler)
-{
-    if (waited_at != NULL || !lacks_wait(connection, handler)) {
-        return 0;
-    }
-    return end_wait(connection, handler,
-                    w->has_current_lock(waiter_ctx) ? LS_READ_CURRENT : w->wait(waiter_ctx));
 }
 
 void ls_read_session_unlock(const void *handler)
 {
-    waited_at = waited_at == handler ? NULL : waited_at;
+    copied = copied == handler ? NULL : copied;
 }
 
 /* ---- LOCK TABLES ---- */
-
-bool ls_read_session_waits(void)
-{
-    void *connection = ls_server_connection();
-    const bool *flag = ls_connection_client_flag(connection);
-
-    return atomic_load(&waiter) != NULL && flag != NULL &&
-           (*flag || cleared_flag(connection) != NULL) &&
-           asks_for(connection, LS_WSREP_SYNC_WAIT_BEFORE_READ);
-}
 
 /* FLUSH TABLES t WITH READ LOCK, or FOR EXPORT, takes its locks as LOCK TABLES does. */
 static bool flushes_and_locks(void)
@@ -342,20 +361,31 @@ static int check_locks(const struct ls_read_waiter *w, void *connection)
     return result == LS_READ_CURRENT ? 0 : LS_HA_ERR_LOCK_WAIT_TIMEOUT;
 }
 
-int ls_read_session_lock(void *connection, const void *handler)
+static bool is_replicated(void *connection)
+{
+    return atomic_load(&sees_locks) && connection == ls_server_connection() &&
+           ls_symbols.is_local(connection) && ls_symbols.replicates(connection);
+}
+
+int ls_read_session_lock(void *connection, const void *handler, int type)
 {
     const struct ls_read_waiter *w = atomic_load(&waiter);
 
-    if (w == NULL || !atomic_load(&sees_locks) || connection != ls_server_connection()) {
+    if (w == NULL || !is_replicated(connection) || is_being_opened(connection, handler)) {
         return 0;
     }
     if (ls_server_holds_table_locks()) {
         return ls_read_session_takes_locks() && ls_read_session_waits() ? check_locks(w, connection)
                                                                         : 0;
     }
-    bool *flag = cleared_flag(connection);
-    return flag != NULL ? wait_after_reset(w, connection, handler, flag)
-                        : wait_before_rows(w, connection, handler);
+    return wait_before_rows(w, connection, handler, type == LS_F_WRLCK);
+}
+
+void ls_read_session_use(void *connection, const void *handler, int type)
+{
+    if (ls_server_holds_table_locks() && is_replicated(connection)) {
+        (void)join_transaction(connection, handler, type >= LS_TL_WRITE_ALLOW_WRITE);
+    }
 }
 
 /* The server is about to take the locks, for the first or the second time. */
@@ -382,16 +412,12 @@ void ls_read_session_release(bool has_sent)
     const bool has_yielded =
         locking.connection == connection && locking.state == YIELDED && ls_session_error() != 0;
     const bool has_blocked = blocker == connection && !has_sent;
-    bool *flag = cleared_flag(connection);
 
     locking.state = UNCHECKED;
     blocker = NULL;
     if (has_blocked) {
         /* Or its repetition would take the locks again before that applier has finished. */
         (void)w->wait(waiter_ctx);
-    }
-    if (flag != NULL && !ls_session_is_in_transaction()) {
-        *flag = true;
     }
     if (atomic_load(&sees_locks) && ls_read_session_takes_locks() && ls_read_session_waits()) {
         void *left = has_sent ? ls_server_leave_connection() : NULL;

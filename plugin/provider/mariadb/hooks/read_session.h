@@ -1,17 +1,17 @@
-/* Says what wsrep_sync_wait asks of this thread's statement, and brings the wait to where the
- * server omits it: LOCK TABLES, a connection that a pool has reset (MDEV-41385), a subquery outside
- * a SELECT, CREATE TABLE ... SELECT, and a write that begins a transaction or is one by itself.
+/* Makes each transaction of a client wait once, before it reads (rule 25), and gives a wsrep
+ * transaction to each statement that takes a table of InnoDB.
  *
- * The server makes no call before these. The first one is that of InnoDB's external_lock(), when
- * the statement has its metadata locks and has read no row. */
+ * The server asks for a wait before BEGIN, and before a SELECT outside a transaction. Any other
+ * transaction waits at its first call of InnoDB's external_lock(), when the statement has its
+ * metadata locks and has read no row. server/session/wait_state.h decides in both places. */
 #ifndef LS_PROVIDER_MARIADB_HOOKS_READ_SESSION_H
 #define LS_PROVIDER_MARIADB_HOOKS_READ_SESSION_H
 
-/* Whether the statement is a SELECT that names no stored function, and tables of
- * information_schema, performance_schema and sys at most. False if its session has asked for the
- * wait, by another value than the global one or by that for SHOW: programs use SELECT 1 to catch
- * up. */
-bool ls_read_session_needs_no_wait(void);
+/* Returns whether the server's call for a causal wait needs one. If so, call the second function
+ * with its result. That returns whether the server must ask again for the next statement of the
+ * same request, which it does if it gets no position. */
+bool ls_read_session_begin_call(void);
+bool ls_read_session_end_call(bool is_current);
 
 /* Whether this is a client's session whose reads wait. False where that cannot be read. */
 bool ls_read_session_waits(void);
@@ -38,13 +38,15 @@ struct ls_read_waiter {
 /* Names the functions that wait for a client's thread. NULL ends that. */
 void ls_read_session_watch(const struct ls_read_waiter *waiter, void *ctx);
 
-/* For the hook on external_lock(), when a statement takes a table. Returns 0, or a handler's error.
- */
-int ls_read_session_lock(void *connection, const void *handler);
-/* For that hook, when the statement releases a table or has failed to take one. */
+/* For the hook on external_lock(), when a statement takes a table with a lock of this type. Returns
+ * 0, or a handler's error. */
+int ls_read_session_lock(void *connection, const void *handler, int type);
+/* For the hook on start_stmt(), with its type, when a statement uses a table that is locked. */
+void ls_read_session_use(void *connection, const void *handler, int type);
+/* For the first hook, when the statement releases a table or has failed to take one. */
 void ls_read_session_unlock(const void *handler);
-/* That hook is in place. */
-void ls_read_session_sees_locks(void);
+/* Notes that those hooks are in place. Returns false if this server cannot use them. */
+bool ls_read_session_sees_locks(void);
 /* Call it when the server releases a transaction, which may have sent a write-set. */
 void ls_read_session_release(bool has_sent);
 

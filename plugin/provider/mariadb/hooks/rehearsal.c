@@ -1,5 +1,6 @@
-/* See rehearsal.h. The statements leave out the slots that only replication or the event scheduler
- * reach, and those that hold data, which no compiler can know: a timer's callback and an import. */
+/* See rehearsal.h. The statements leave out the slots that only replication, a client's socket or
+ * the event scheduler reach, and those that hold data, which no compiler can know: a timer's
+ * callback and an import. */
 #include "plugin/provider/mariadb/hooks/rehearsal.h"
 
 #include "plugin/provider/mariadb/hooks/handler_slots.h"

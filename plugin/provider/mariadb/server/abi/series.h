@@ -40,6 +40,7 @@ struct ls_series {
     ptrdiff_t scans_to_range;  /* in a handler's virtual table, from after_scans to read_range */
     ptrdiff_t block_size_word; /* where my_malloc() keeps the size of a block */
     size_t client_flag_to_retries; /* in a THD, the bytes up to wsrep_retry_counter */
+    size_t announce_slot;          /* of get_thread_statement_locker, in a PSI_v1 */
     struct ls_sequence_layout sequence;
     /* An applier reads the columns that an event lacks before it computes an indexed one. */
     bool completes_virtual_columns;
@@ -65,6 +66,7 @@ static const struct ls_series ls_series_table[] = {
      .scans_to_range = -11,
      .block_size_word = -2,
      .client_flag_to_retries = 254,
+     .announce_slot = 74,
      .sequence = {.increment = 32,
                   .cache = 40,
                   .round = 48,
@@ -95,6 +97,7 @@ static const struct ls_series ls_series_table[] = {
      .scans_to_range = -11,
      .block_size_word = -2,
      .client_flag_to_retries = 254,
+     .announce_slot = 74,
      .sequence = {.increment = 32,
                   .cache = 40,
                   .round = 48,
@@ -125,6 +128,7 @@ static const struct ls_series ls_series_table[] = {
      .scans_to_range = -11,
      .block_size_word = -2,
      .client_flag_to_retries = 254,
+     .announce_slot = 75,
      .sequence = {.increment = 80,
                   .cache = 88,
                   .round = 96,
@@ -158,6 +162,7 @@ static const struct ls_series ls_series_table[] = {
      .scans_to_range = -12,
      .block_size_word = -3,
      .client_flag_to_retries = 253,
+     .announce_slot = 75,
      .sequence = {.increment = 80,
                   .cache = 88,
                   .round = 96,

@@ -14,6 +14,8 @@
     X(CREATE_SEQUENCE, "Sql_cmd_create_sequence::execute")                                         \
     X(ALTER_SEQUENCE, "Sql_cmd_alter_sequence::execute")                                           \
     X(PREPARED, "Prepared_statement::cleanup_stmt")                                                \
+    X(TAKE_UP, "Wsrep_client_service::store_globals")                                              \
+    X(ANNOUNCE, "get_thread_statement_locker")                                                     \
     X(NEXT_VALUE, "Item_func_nextval::val_int")                                                    \
     X(SET_VALUE, "Item_func_setval::val_int")                                                      \
     X(GET_LOCK, "Item_func_get_lock::val_int")                                                     \

@@ -197,8 +197,7 @@ struct ls_server_net {
     const unsigned char *packet; /* the last one that was read */
     int fd;
     unsigned long unused_sizes[6];
-    unsigned packet_number;
-    unsigned unused_counters[5];
+    unsigned unused_counters[6];
     const unsigned *server_status;
     unsigned char unused_flags[7];
     const void *connection;

@@ -73,6 +73,9 @@ typedef void ls_server_error_handler(unsigned code, const char *text, unsigned l
     VAR(LS_FOR_SAFETY, statement_table, "_ZTV18Prepared_statement", const void)                    \
     FN(LS_FOR_SAFETY, clean_statement, "_ZN18Prepared_statement12cleanup_stmtEb", bool,            \
        void *statement, bool ends_settings)                                                        \
+    VAR(0, instruments, "PSI_server", void **const)                                                \
+    VAR(LS_FOR_SAFETY, client_service_table, "_ZTV20Wsrep_client_service", const void)             \
+    FN(LS_FOR_SAFETY, take_up, "_ZN20Wsrep_client_service13store_globalsEv", void, void *service)  \
     VAR(LS_FOR_SAFETY, create_table, "_ZTV20Sql_cmd_create_table", const void)                     \
     VAR(LS_FOR_TRANSPARENT, event_job, "_ZTV14Event_job_data", const void)                         \
     FN(LS_FOR_TRANSPARENT, close_tables, "_ZN3THD41commit_whole_transaction_and_close_tablesEv",   \
@@ -234,6 +237,13 @@ typedef void ls_server_error_handler(unsigned code, const char *text, unsigned l
        const void *variable, void *thd, const void *assignment)                                    \
     FN(LS_FOR_SAFETY, follows_clock, "_ZN17Sys_var_timestamp18session_is_defaultEP3THD", bool,     \
        const void *variable, void *thd)                                                            \
+    /* a transaction waits once */                                                                 \
+    FN(LS_FOR_SAFETY, create_key, "thd_key_create", int, int *key)                                 \
+    FN(LS_FOR_SAFETY, get_by_key, "thd_getspecific", void *, void *thd, int key)                   \
+    FN(LS_FOR_SAFETY, set_by_key, "thd_setspecific", int, void *thd, int key, void *value)         \
+    /* a write's locking reads */                                                                  \
+    FN(LS_FOR_TRANSPARENT, passes_filter, "_ZN10Rpl_filter9tables_okEPKcP10TABLE_LIST", bool,      \
+       const void *filter, const char *db, const void *tables)                                     \
     /* KILL and shutdown */                                                                        \
     FN(LS_FOR_SAFETY, kill_level, "thd_kill_level", int, const void *thd)                          \
     /* deadlocks between LOCK TABLES and the commit order */                                       \
@@ -404,7 +414,7 @@ typedef void ls_server_error_handler(unsigned code, const char *text, unsigned l
     FN(LS_FOR_SAFETY, lock, "wsrep_thd_LOCK", void, const void *thd)                               \
     FN(LS_FOR_SAFETY, unlock, "wsrep_thd_UNLOCK", void, const void *thd)                           \
     /* a stream of another node is not taken for a local transaction */                            \
-    VAR(LS_FOR_SAFETY, next_query_id, "global_query_id", const volatile unsigned long long)        \
+    VAR(LS_FOR_SAFETY, next_query_id, "global_query_id", _Atomic unsigned long long)               \
     /* a wait for a named lock ends with its client */                                             \
     FN(LS_FOR_TRANSPARENT, is_connected, "thd_is_connected", int, void *thd)                       \
     /* early commits resume after a causal read */                                                 \

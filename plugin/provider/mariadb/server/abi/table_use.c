@@ -43,3 +43,43 @@ const struct ls_table_use_names *ls_table_use_names(const struct ls_server_table
     const size_t at = atomic_load(&place);
     return at != UNKNOWN ? (const void *)((const char *)t + at) : NULL;
 }
+
+static bool has_table(const struct ls_server_table_use *t, const void *table)
+{
+    for (size_t i = FIRST_WORD; i < LS_LIST_TABLE_WITHIN; i++) {
+        if (((const void *const *)t)[i] == table) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* A replication filter without rules passes a list exactly if one of its tables is to be changed.
+ * So it is shown a list that ends after this table. */
+static bool is_changed(struct ls_server_table_use *t)
+{
+    static const void *const no_rules[STAND_IN_SIZE];
+    const struct ls_server_table_use *next = t->next;
+
+    t->next = NULL;
+    const bool is = ls_symbols.passes_filter((const void *)no_rules, "", t);
+    t->next = next;
+    return is;
+}
+
+/* A view has the table of its definition too. */
+bool ls_table_use_only_reads(const struct ls_server_table_use *list, const void *handler)
+{
+    const void *table = ((const struct ls_server_handler *)handler)->table;
+    bool is_named = false;
+
+    for (const struct ls_server_table_use *t = list; t != NULL; t = t->next) {
+        if (has_table(t, table)) {
+            if (is_changed((struct ls_server_table_use *)t)) {
+                return false;
+            }
+            is_named = true;
+        }
+    }
+    return is_named;
+}

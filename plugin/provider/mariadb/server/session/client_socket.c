@@ -68,20 +68,6 @@ bool ls_client_socket_peer(const void *connection, char *out, size_t size)
     return ls_address_is_numeric(out);
 }
 
-/* The request was packet 0. One of 16 MiB or more has further ones, and counts as answered. */
-bool ls_client_socket_has_answered(void)
-{
-    const char *connection = ls_server_connection();
-    struct ls_server_net net;
-
-    if (connection != NULL && atomic_load(&net_at) == 0) {
-        (void)find_net(connection, &net);
-    }
-    const size_t at = atomic_load(&net_at);
-    return connection != NULL && at != 0 &&
-           ((const struct ls_server_net *)(const void *)(connection + at))->packet_number > 1;
-}
-
 const void *ls_client_socket_packet(size_t *size)
 {
     const char *connection = ls_server_connection();

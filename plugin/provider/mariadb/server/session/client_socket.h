@@ -17,10 +17,6 @@ bool ls_client_socket_close_any_after_answer(void);
  * False: it is no TCP socket, or was not found. */
 bool ls_client_socket_peer(const void *connection, char *out, size_t size);
 
-/* Whether the server has answered a part of the client's request already. It is cheap enough for
- * each statement. */
-bool ls_client_socket_has_answered(void);
-
 /* Returns the place of the last packet that the server has read, and the bytes from there to the
  * end of its buffer. NULL: the socket was not found. */
 const void *ls_client_socket_packet(size_t *size);

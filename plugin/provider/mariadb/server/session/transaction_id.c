@@ -1,5 +1,5 @@
 /* Finds the connection's wsrep::transaction, and calls the function that the server itself uses. */
-#include "plugin/provider/mariadb/server/transparent/ended_transaction.h"
+#include "plugin/provider/mariadb/server/session/transaction_id.h"
 
 #include "plugin/provider/mariadb/server/abi/server.h"
 #include "plugin/provider/mariadb/server/abi/symbols.h"
@@ -15,8 +15,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define NO_ID UINT64_MAX
-#define FIRST_ID (UINT64_C(1) << 61) /* above the server's ids, and below those of reservations */
+constexpr uint64_t TRIAL_ID = UINT64_C(1) << 61;
 
 static void note_table(void *has_sequence, const char *db, const char *table)
 {
@@ -29,9 +28,9 @@ static void note_table(void *has_sequence, const char *db, const char *table)
 
 static bool is_shown_as_id(void *connection, volatile uint64_t *word)
 {
-    *word = FIRST_ID;
-    const bool is_shown = ls_symbols.transaction_id(connection) == FIRST_ID;
-    *word = NO_ID;
+    *word = TRIAL_ID;
+    const bool is_shown = ls_symbols.transaction_id(connection) == TRIAL_ID;
+    *word = LS_NO_TRANSACTION;
     return is_shown;
 }
 
@@ -47,7 +46,7 @@ static void *find_transaction(uint64_t *connection)
     for (size_t i = 0; found == NULL && i + LS_TRANSACTION_ID_WORD < words; i++) {
         const uint64_t distance = (uintptr_t)(connection + i) - copy[i + LS_TRANSACTION_OWNER_WORD];
 
-        if (copy[i + LS_TRANSACTION_ID_WORD] == NO_ID && distance > 0 &&
+        if (copy[i + LS_TRANSACTION_ID_WORD] == LS_NO_TRANSACTION && distance > 0 &&
             distance < LS_TRANSACTION_WITHIN &&
             is_shown_as_id(connection, connection + i + LS_TRANSACTION_ID_WORD)) {
             found = connection + i;
@@ -55,6 +54,29 @@ static void *find_transaction(uint64_t *connection)
     }
     free(copy);
     return found;
+}
+
+/* The id is drawn as the server draws its own, from the count of statements. */
+uint64_t ls_transaction_id_begin(void *connection)
+{
+    static _Atomic size_t offset; /* 0: not found yet */
+    const struct ls_symbols *s = &ls_symbols;
+
+    if (s->begin_transaction == NULL || s->next_query_id == NULL) {
+        return LS_NO_TRANSACTION;
+    }
+    const uint64_t id = atomic_fetch_add(s->next_query_id, 1);
+
+    s->lock(connection);
+    if (atomic_load(&offset) == 0) {
+        const char *found = find_transaction(connection);
+
+        atomic_store(&offset, found != NULL ? (size_t)(found - (char *)connection) : 0);
+    }
+    const size_t at = atomic_load(&offset);
+    const bool has_begun = at != 0 && s->begin_transaction((char *)connection + at, &id) == 0;
+    s->unlock(connection);
+    return has_begun ? id : LS_NO_TRANSACTION;
 }
 
 /* The server also writes its own tables without a transaction, and means them to stay here. */
@@ -67,9 +89,8 @@ static bool changes_users_row(const wsrep_key_t *key, wsrep_key_type_t type)
             memcmp(key->key_parts[0].ptr, own, strlen(own)) != 0);
 }
 
-bool ls_ended_transaction_resume(uint64_t *id, const wsrep_key_t *key, wsrep_key_type_t type)
+bool ls_transaction_id_resume(uint64_t *id, const wsrep_key_t *key, wsrep_key_type_t type)
 {
-    static _Atomic uint64_t count;
     const struct ls_symbols *s = &ls_symbols;
     void *connection = ls_server_connection();
     bool has_sequence = false;
@@ -87,13 +108,12 @@ bool ls_ended_transaction_resume(uint64_t *id, const wsrep_key_t *key, wsrep_key
     if (!has_sequence) {
         return true;
     }
-    void *transaction = s->begin_transaction != NULL && s->transaction_id != NULL &&
-                                s->transaction_id(connection) == NO_ID
-                            ? find_transaction(connection)
-                            : NULL;
-    const uint64_t next = FIRST_ID + 1 + atomic_fetch_add(&count, 1);
+    const uint64_t next =
+        s->transaction_id != NULL && s->transaction_id(connection) == LS_NO_TRANSACTION
+            ? ls_transaction_id_begin(connection)
+            : LS_NO_TRANSACTION;
 
-    if (transaction == NULL || s->begin_transaction(transaction, &next) != 0) {
+    if (next == LS_NO_TRANSACTION) {
         ls_warn("A statement has failed, because this server would not replicate it after its "
                 "first use of a sequence. Repeat the statement");
         return false;
