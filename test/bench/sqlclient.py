@@ -30,11 +30,11 @@ class SqlError(Exception):
 class Connection:
     """seconds: until it is there; answer_seconds: for each statement, 0 is no limit."""
 
-    def __init__(self, socket, seconds=5, answer_seconds=0):
+    def __init__(self, socket, seconds=5, answer_seconds=0, user="root"):
         self.handle = ctypes.c_void_p(LIBRARY.mysql_init(None))
         for option, value in (OPT_CONNECT_TIMEOUT, seconds), (OPT_READ_TIMEOUT, answer_seconds):
             LIBRARY.mysql_options(self.handle, option, ctypes.byref(ctypes.c_uint(value)))
-        if not LIBRARY.mysql_real_connect(self.handle, None, b"root", None, None, 0, socket.encode(), ctypes.c_ulong(0)):
+        if not LIBRARY.mysql_real_connect(self.handle, None, user.encode(), None, None, 0, socket.encode(), ctypes.c_ulong(0)):
             error = self.error()
             self.close()
             raise error
