@@ -1,6 +1,7 @@
 /* See hang_up.h. */
 #include "wsrep/os/hang_up.h"
 
+#include <errno.h>
 #include <netinet/in.h>
 #include <netinet/tcp.h>
 #include <sys/ioctl.h>
@@ -22,4 +23,12 @@ bool ls_hang_up_after_answer(int fd)
 bool ls_hang_up_any_after_answer(int fd)
 {
     return ls_hang_up_after_answer(fd) || shutdown(fd, SHUT_RD) == 0;
+}
+
+bool ls_hang_up_is_by_peer(int fd)
+{
+    char byte;
+    const ssize_t got = recv(fd, &byte, 1, MSG_PEEK | MSG_DONTWAIT);
+
+    return got == 0 || (got < 0 && (errno == ECONNRESET || errno == ETIMEDOUT));
 }

@@ -46,8 +46,6 @@
 
 #include <stdlib.h>
 
-#define LOG_WAIT_US 10000000
-
 void ls_apply_item_done(struct ls_provider *p, struct ls_item *item)
 {
     if (item->pin != NULL) {
@@ -614,25 +612,30 @@ void ls_apply_item(struct ls_provider *p, void *recv_ctx, struct ls_item *item,
     }
 }
 
+void ls_apply_log_drain(struct ls_provider *p, int64_t seqno, const char *what_for)
+{
+    ls_info("Waiting for write-sets up to seqno %lld to be applied %s; this node is at "
+            "seqno %lld. If that does not advance, end the client session that holds table "
+            "locks (LOCK TABLES, FLUSH TABLES WITH READ LOCK)",
+            (long long)seqno, what_for, (long long)ls_monitor_position(&p->apply_order));
+}
+
 void ls_apply_drain(struct ls_provider *p, void *recv_ctx, int64_t seqno, int64_t deadline_us,
-                    ls_monitor_cancel ends, const char *what_for)
+                    const char *what_for)
 {
     enum ls_rc rc = LS_E_TIMEOUT;
 
     while (rc == LS_E_TIMEOUT) {
-        int64_t log_us = ls_clock_us() + LOG_WAIT_US;
+        int64_t log_us = ls_clock_us() + LS_APPLY_LOG_DRAIN_US;
         bool last = deadline_us >= 0 && deadline_us <= log_us;
         int64_t until_us = last ? deadline_us : log_us;
         rc = recv_ctx != NULL ? wait_until(p, recv_ctx, seqno, until_us)
-                              : ls_monitor_wait(&p->apply_order, seqno, until_us, ends, p);
+                              : ls_monitor_wait(&p->apply_order, seqno, until_us, NULL, NULL);
         if (last) {
             break;
         }
         if (rc == LS_E_TIMEOUT) {
-            ls_info("Waiting for write-sets up to seqno %lld to be applied %s; this node is at "
-                    "seqno %lld. If that does not advance, end the client session that holds table "
-                    "locks (LOCK TABLES, FLUSH TABLES WITH READ LOCK)",
-                    (long long)seqno, what_for, (long long)ls_monitor_position(&p->apply_order));
+            ls_apply_log_drain(p, seqno, what_for);
         }
     }
 }

@@ -34,9 +34,11 @@ void ls_apply_wait(struct ls_provider *p, void *recv_ctx, int64_t seqno);
 void ls_apply_item(struct ls_provider *p, void *recv_ctx, struct ls_item *item,
                    wsrep_bool_t *exit_loop);
 /* Waits until everything up to seqno is applied, and logs a long wait every ten seconds with
- * `what_for`. recv_ctx is NULL on a thread that is no applier; only then `ends` (may be NULL; it
- * gets p) can end the wait. */
+ * `what_for`. recv_ctx is NULL on a thread that is no applier. */
 void ls_apply_drain(struct ls_provider *p, void *recv_ctx, int64_t seqno, int64_t deadline_us,
-                    ls_monitor_cancel ends, const char *what_for);
+                    const char *what_for);
+/* Logs such a wait. Call it at this interval. */
+constexpr int64_t LS_APPLY_LOG_DRAIN_US = 10'000'000;
+void ls_apply_log_drain(struct ls_provider *p, int64_t seqno, const char *what_for);
 
 #endif

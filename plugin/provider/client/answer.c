@@ -96,11 +96,30 @@ void ls_answer_await_replayed(struct ls_provider *p, struct ls_trx *trx)
     }
 }
 
-static thread_local wsrep_trx_id_t last_committed = WSREP_UNDEFINED_TRX_ID;
+/* The last commit of this thread. */
+static thread_local struct commit {
+    wsrep_trx_id_t id;
+    uint64_t connection;
+    int64_t statement_us; /* when its statement began; 0 without patches */
+} last = {.id = WSREP_UNDEFINED_TRX_ID};
+
+static int64_t statement_time(void)
+{
+    uint32_t microseconds = 0;
+
+    (void)ls_session_microseconds(&microseconds);
+    return ls_session_seconds() * 1'000'000 + microseconds;
+}
+
+bool ls_answer_statement_may_have_committed(void)
+{
+    return last.id != WSREP_UNDEFINED_TRX_ID && last.connection == ls_server_connection_id() &&
+           last.statement_us == statement_time();
+}
 
 bool ls_answer_was_commit(wsrep_trx_id_t id)
 {
-    return id != WSREP_UNDEFINED_TRX_ID && id == last_committed;
+    return id != WSREP_UNDEFINED_TRX_ID && id == last.id;
 }
 
 void ls_answer_pass_and_await(struct ls_provider *p, struct ls_trx *trx)
@@ -109,7 +128,7 @@ void ls_answer_pass_and_await(struct ls_provider *p, struct ls_trx *trx)
     /* Before the seqno passes: until then no other replication engine can take this one's place. */
     struct ls_engine *e = waits ? ls_node_use_engine(p) : NULL;
 
-    last_committed = trx->id;
+    last = (struct commit){trx->id, trx->conn, statement_time()};
     ls_monitor_pass(&p->apply_order, trx->seqno);
     if (waits) {
         void *connection = ls_server_leave_connection();

@@ -23,6 +23,8 @@ bool ls_answer_was_commit(wsrep_trx_id_t id);
 /* At the release of a transaction without a write-set. A statement such as INSERT IGNORE may have
  * changed nothing only because of an early commit, so the OK of its transaction waits for those. */
 void ls_answer_await_unchanged(struct ls_provider *p);
+/* False only if the present statement of this thread has committed no write. */
+bool ls_answer_statement_may_have_committed(void);
 
 /* ---- a commit that was voted down ---- */
 

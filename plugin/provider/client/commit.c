@@ -97,6 +97,24 @@ static bool gives_way(void *arg)
     return is_bf_aborted(trx);
 }
 
+/* The wait of any other session. False: an earlier seqno needs one of its metadata locks, and has
+ * not aborted it. A certified transaction is then replayed. */
+static bool wait_for_turn(struct ls_provider *p, struct ls_trx *trx)
+{
+    int64_t waiter;
+
+    while (ls_monitor_wait(&p->commit_order, trx->seqno - 1, ls_clock_us() + LS_LOCKED_CHECK_US,
+                           gives_way, trx) == LS_E_TIMEOUT) {
+        if (!trx->fragment && ls_locked_blocks(p, trx->seqno, &waiter)) {
+            ls_mutex_lock(&trx->lock);
+            ls_trx_abort(trx, 0);
+            ls_mutex_unlock(&trx->lock);
+            return false;
+        }
+    }
+    return true;
+}
+
 /* Without patches, max_statement_time can end the server's wait for an earlier commit. The server
  * then aborts, or leaves its group commit without a leader. So such a commit waits here instead. */
 static void await_earlier_commits(struct ls_provider *p, const struct ls_trx *trx)
@@ -117,8 +135,7 @@ static wsrep_status_t enter_local(struct ls_provider *p, struct ls_trx *trx)
     if (!its_turn && ls_server_holds_table_locks()) {
         its_turn = wait_with_locks(p, trx);
     } else {
-        (void)ls_monitor_wait(&p->commit_order, trx->seqno - 1, -1, gives_way, trx);
-        its_turn = true;
+        its_turn = wait_for_turn(p, trx);
     }
     await_earlier_commits(p, trx);
     ls_server_wait_end();

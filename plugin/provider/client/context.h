@@ -6,6 +6,7 @@
 #include "plugin/provider/client/causal.h"
 #include "plugin/provider/client/conflicts.h"
 #include "plugin/provider/client/replays.h"
+#include "plugin/provider/mariadb/formats/deadlock_report.h"
 #include "plugin/provider/order/trx.h"
 
 #include <stdatomic.h>
@@ -21,6 +22,7 @@ struct ls_client_context {
     struct ls_deadlocks *deadlocks;
     struct ls_causal causal;
     _Atomic unsigned long current_pauser; /* see ls_sync_wait_before_pause(); 0: none */
+    char pauser_account[LS_ACCOUNT_SIZE]; /* its user and host, under the node's lock */
     struct ls_sequence_rows *sequence_rows;
     _Atomic uint64_t max_ws_size;
     _Atomic int64_t fragment_log_us; /* when the refusal of streaming may be logged again */

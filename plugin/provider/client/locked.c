@@ -12,6 +12,7 @@
 
 #include "wsrep/base/alloc.h"
 #include "wsrep/base/logger.h"
+#include "wsrep/os/clock.h"
 #include "wsrep/os/thread.h"
 #include "wsrep/writeset/keyset.h"
 #include "wsrep/writeset/writeset.h"
@@ -361,4 +362,51 @@ void *ls_locked_yield_to_replay(void)
         ls_server_connection_id());
     ls_server_close_connection();
     return ls_server_connection();
+}
+
+bool ls_locked_blocks(struct ls_provider *p, int64_t before, int64_t *waiter)
+{
+    return ls_running_is_blocked_by(&p->running, ls_server_connection(), before, waiter);
+}
+
+bool ls_locked_refuse_wait(struct ls_provider *p, int64_t before)
+{
+    char text[TEXT_SIZE];
+    int64_t waiter;
+
+    /* A session that was aborted for that lock is about to release it. */
+    if (!ls_locked_blocks(p, before, &waiter) || ls_server_is_killed()) {
+        return false;
+    }
+    snprintf(text, sizeof(text),
+             "Deadlock: the statement waits for seqno %lld, which needs a table that this session "
+             "has locked. Run BACKUP UNLOCK, HANDLER ... CLOSE or UNLOCK TABLES first",
+             (long long)waiter);
+    (void)ls_server_fail_statement(text);
+    return true;
+}
+
+void ls_locked_await_replay(struct ls_provider *p, void *connection, int64_t seqno)
+{
+    bool has_closed_handlers = false, has_yielded = false;
+    int64_t waiter;
+
+    while (ls_monitor_wait(&p->apply_order, seqno - 1, ls_clock_us() + LS_LOCKED_CHECK_US, NULL,
+                           NULL) == LS_E_TIMEOUT) {
+        if (has_yielded || !ls_running_is_blocked_by(&p->running, connection, seqno, &waiter)) {
+            continue;
+        }
+        if (!has_closed_handlers) {
+            ls_server_close_handlers(connection);
+            has_closed_handlers = true;
+            continue;
+        }
+        ls_warn("Deadlock with BACKUP LOCK: seqno %lld waits for the lock of a connection whose "
+                "commit waits for that seqno. Closing the connection. Its transaction was already "
+                "replicated, and commits on all nodes. Write from another connection",
+                (long long)waiter);
+        ls_server_disconnect(connection);
+        ls_server_end_backup_lock(connection);
+        has_yielded = true;
+    }
 }

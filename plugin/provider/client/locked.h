@@ -60,5 +60,16 @@ void ls_held_tables_each(void (*fn)(void *ctx, unsigned long holder, const char 
                          void *ctx);
 /* On any thread, when that connection has ended. */
 void ls_held_tables_forget(unsigned long connection_id);
+/* The locks of BACKUP LOCK and HANDLER outlast a BF abort too. */
+
+/* Whether a seqno below `before` waits for any metadata lock of this thread's connection. */
+bool ls_locked_blocks(struct ls_provider *p, int64_t before, int64_t *waiter);
+/* The same for a wait that has sent nothing. If it returns true, the statement has an error that
+ * says so. */
+bool ls_locked_refuse_wait(struct ls_provider *p, int64_t before);
+/* Waits until all seqnos before this one are applied, for the replay of the connection's
+ * transaction. If one of them needs such a lock, that is released; a BACKUP LOCK only with its
+ * connection. */
+void ls_locked_await_replay(struct ls_provider *p, void *connection, int64_t seqno);
 
 #endif

@@ -3,10 +3,13 @@
 #include "plugin/provider/client/pause.h"
 
 #include "plugin/provider/apply/apply.h"
+#include "plugin/provider/client/context.h"
+#include "plugin/provider/client/locked.h"
 #include "plugin/provider/client/sync_wait.h"
 #include "plugin/provider/delivery/context.h"
 #include "plugin/provider/mariadb/server/abi/server.h"
 #include "plugin/provider/mariadb/server/durability/innodb.h"
+#include "plugin/provider/mariadb/server/session/client_socket.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/state.h"
 #include "plugin/provider/recovery/binlog.h"
@@ -48,6 +51,55 @@ static bool is_drained(struct ls_provider *p)
     return drained;
 }
 
+/* Whether the client that asks for the pause is killed or gone, or has a lock that the drain needs.
+ * The server cannot be told that a pause has failed, so the connection is closed. */
+static bool is_abandoned(struct ls_provider *p)
+{
+    int64_t waiter;
+
+    if (!ls_client_socket_exists()) {
+        return false; /* a donor would send files that still change */
+    }
+    if (!ls_client_stops_waiting()) {
+        if (!ls_locked_blocks(p, LS_LOCKED_UNORDERED, &waiter)) {
+            return false;
+        }
+        ls_warn("Deadlock with a global read lock: seqno %lld waits for a lock of connection %lu, "
+                "which waits for that seqno before it can pause this node. Closing the connection "
+                "with error 1927. Take the global lock before any BACKUP LOCK",
+                (long long)waiter, ls_server_connection_id());
+    }
+    if (ls_server_can_close_connection()) {
+        ls_server_close_connection();
+    } else {
+        (void)ls_server_fail_statement("Killed before the node had paused");
+        (void)ls_client_socket_close_any_after_answer();
+    }
+    return true;
+}
+
+/* Waits until all that was delivered is applied. False: the client has abandoned the pause. */
+static bool drain(struct ls_provider *p)
+{
+    int64_t log_us = ls_clock_us() + LS_APPLY_LOG_DRAIN_US;
+
+    do {
+        const int64_t upto = wait_parked(p);
+
+        while (ls_monitor_wait(&p->apply_order, upto, ls_clock_us() + LS_LOCKED_CHECK_US, ends_wait,
+                               p) == LS_E_TIMEOUT) {
+            if (is_abandoned(p)) {
+                return false;
+            }
+            if (ls_clock_us() >= log_us) {
+                ls_apply_log_drain(p, upto, "before this node can pause");
+                log_us += LS_APPLY_LOG_DRAIN_US;
+            }
+        }
+    } while (!is_drained(p));
+    return true;
+}
+
 /* Lets a start recognise a snapshot that was taken during the pause. */
 static void mark_paused(struct ls_provider *p, int64_t seqno)
 {
@@ -74,10 +126,10 @@ wsrep_seqno_t ls_pause_begin(wsrep_t *self)
         ls_engine_wake(e);
         ls_node_drop_engine(p);
     }
-    do {
-        int64_t upto = wait_parked(p);
-        ls_apply_drain(p, NULL, upto, -1, ends_wait, "before this node can pause");
-    } while (!is_drained(p));
+    if (!drain(p)) {
+        (void)ls_pause_resume(self); /* the server does that again when the connection ends */
+        return 0;
+    }
     int64_t seqno = ls_monitor_position(&p->apply_order);
     ls_node_binlog_sync(p);
     ls_node_storage_sync(p); /* a snapshot must not need the log */
@@ -92,6 +144,7 @@ wsrep_status_t ls_pause_resume(wsrep_t *self)
 {
     struct ls_provider *p = ls_node_of(self);
 
+    atomic_store(&p->client->current_pauser, 0);
     ls_flush_timer_restore(&p->innodb);
     mark_paused(p, 0);
     ls_mutex_lock(&p->lock);

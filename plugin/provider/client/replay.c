@@ -6,6 +6,7 @@
 #include "plugin/provider/client/answer.h"
 #include "plugin/provider/client/commit.h"
 #include "plugin/provider/client/context.h"
+#include "plugin/provider/client/locked.h"
 #include "plugin/provider/client/submit.h"
 #include "plugin/provider/ddl/change_guard.h"
 #include "plugin/provider/ddl/origin/replace.h"
@@ -120,8 +121,8 @@ static wsrep_status_t replay(struct ls_provider *p, const wsrep_ws_handle_t *han
     }
     atomic_fetch_add(&p->counters.local_replays, 1);
     ls_server_release_locks(trx->yielded);
+    ls_locked_await_replay(p, trx->session, trx->seqno);
     ls_monitor_await(&p->commit_order, trx->seqno - 1);
-    ls_monitor_await(&p->apply_order, trx->seqno - 1);
     ls_client_replace_replays(p);
     /* The server replays on a connection of its own, which ends before the release. */
     ls_trx_run_on(trx, ls_victim_connection(trx->id));

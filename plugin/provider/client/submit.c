@@ -17,6 +17,7 @@
 #include "certification/index/index.h"
 #include "plugin/binlog/events.h"
 #include "plugin/binlog/unlogged.h"
+#include "plugin/provider/mariadb/server/session/client_socket.h"
 #include "plugin/provider/mariadb/server/transparent/row_claims.h"
 #include "wsrep/base/assert.h"
 #include "wsrep/os/clock.h"
@@ -142,13 +143,33 @@ static bool yields_its_locks(struct ls_submission *s)
     return atomic_load(&p->stall.locked_out) && yields_unsent(p);
 }
 
+/* The same for a write-set that may still be given up. It checks the client only after a wait. */
+static bool stops_waiting(struct ls_submission *s)
+{
+    const struct ls_trx *trx = s->user;
+    struct ls_provider *p = trx->provider;
+
+    return yields_its_locks(s) ||
+           (ls_clock_us() - trx->submitted_us >= LS_LOCKED_CHECK_US &&
+            (ls_client_stops_waiting() || ls_locked_refuse_wait(p, LS_LOCKED_UNORDERED)));
+}
+
 static bool cancelled(struct ls_submission *s)
 {
     struct ls_trx *trx = s->user;
     ls_mutex_lock(&trx->lock);
     bool yes = trx->aborted;
     ls_mutex_unlock(&trx->lock);
-    return yes || yields_its_locks(s);
+    return yes || stops_waiting(s);
+}
+
+typedef bool ends_wait(struct ls_submission *s);
+
+static ends_wait *end_of(enum ls_submit_wait wait)
+{
+    return wait == LS_SUBMIT_UNTIL_ABORTED  ? cancelled
+           : wait == LS_SUBMIT_UNTIL_KILLED ? stops_waiting
+                                            : yields_its_locks;
 }
 
 static void count_replicated(struct ls_provider *p, const struct ls_trx *trx)
@@ -227,6 +248,7 @@ static void prepare(struct ls_provider *p, struct ls_trx *trx, uint32_t flags, u
     flag_unlogged(trx, flags);
     trx->flags = flags;
     trx->provider = p;
+    trx->submitted_us = ls_clock_us();
     memset(&trx->sub, 0, sizeof(trx->sub));
     trx->sub.piece_count = ls_ws_encode(trx->builder, &header, trx->sub.pieces);
     trx->sub.size = ls_ws_size(trx->builder);
@@ -269,13 +291,15 @@ static bool is_behind_window(struct ls_provider *p)
 /* A node that has left flow control can fall behind without limit. Its write-sets wait here as they
  * would for flow control, which costs no time: they commit after that backlog in any case. False:
  * the transaction was cancelled meanwhile. */
-static bool await_window(struct ls_provider *p, struct ls_trx *trx, bool cancellable)
+static bool await_window(struct ls_provider *p, struct ls_trx *trx, enum ls_submit_wait wait)
 {
+    const bool cancellable = wait == LS_SUBMIT_UNTIL_ABORTED;
+
     while (is_behind_window(p) && ls_state_accepts_writes(p)) {
         if (!cancellable && ls_server_is_shutting_down()) { /* an applier may need its locks */
             break;
         }
-        if (cancellable ? cancelled(&trx->sub) : yields_its_locks(&trx->sub)) {
+        if (end_of(wait)(&trx->sub)) {
             return false;
         }
         ls_mutex_lock(&trx->lock);
@@ -309,19 +333,18 @@ static bool await_replays(struct ls_provider *p, struct ls_trx *trx)
 
 static enum ls_rc hand_over(struct ls_provider *p, struct ls_trx *trx, enum ls_submit_wait wait)
 {
-    const bool cancellable = wait == LS_SUBMIT_UNTIL_ABORTED, at_once = wait == LS_SUBMIT_AT_ONCE;
+    const bool at_once = wait == LS_SUBMIT_AT_ONCE;
 
     if (((trx->flags & LS_WS_ISOLATION) == 0 && !await_replays(p, trx)) ||
         !ls_streams_await_rollbacks(&p->streams, trx) ||
-        (!at_once && !await_window(p, trx, cancellable))) {
+        (!at_once && !await_window(p, trx, wait))) {
         return LS_E_INTERRUPTED;
     }
     struct ls_engine *e = ls_node_use_engine(p);
     if (e == NULL) {
         return LS_E_NOT_PRIMARY;
     }
-    enum ls_rc rc =
-        ls_engine_submit(e, &trx->sub, cancellable ? cancelled : yields_its_locks, at_once);
+    enum ls_rc rc = ls_engine_submit(e, &trx->sub, end_of(wait), at_once);
     ls_node_drop_engine(p);
     return rc;
 }

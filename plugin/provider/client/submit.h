@@ -13,7 +13,8 @@ struct ls_provider;
 /* How a write-set waits for flow control. */
 enum ls_submit_wait {
     LS_SUBMIT_UNTIL_ABORTED, /* a transaction */
-    LS_SUBMIT_UNTIL_SENT,    /* a TOI statement, which cannot be BF-aborted */
+    LS_SUBMIT_UNTIL_KILLED,  /* a client's TOI statement, which cannot be BF-aborted */
+    LS_SUBMIT_UNTIL_SENT,    /* a TOI statement that the other nodes need in any case */
     LS_SUBMIT_AT_ONCE,       /* its client holds locks that an applier may be waiting for */
 };
 

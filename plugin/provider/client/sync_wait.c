@@ -2,11 +2,17 @@
 #include "plugin/provider/client/sync_wait.h"
 
 #include "plugin/provider/apply/context.h"
+#include "plugin/provider/client/answer.h"
 #include "plugin/provider/client/context.h"
+#include "plugin/provider/client/locked.h"
 #include "plugin/provider/mariadb/hooks/binlog.h"
+#include "plugin/provider/mariadb/hooks/error_handler.h"
 #include "plugin/provider/mariadb/hooks/read_session.h"
 #include "plugin/provider/mariadb/server/abi/server.h"
 #include "plugin/provider/mariadb/server/locks/backup_lock.h"
+#include "plugin/provider/mariadb/server/session/client_socket.h"
+#include "plugin/provider/mariadb/server/session/client_text.h"
+#include "plugin/provider/mariadb/server/session/description.h"
 #include "plugin/provider/mariadb/server/session/session.h"
 #include "plugin/provider/node/commit_wait.h"
 #include "plugin/provider/node/node.h"
@@ -14,13 +20,19 @@
 #include "plugin/provider/recv/context.h"
 
 #include "gcomm/engine/peer_commits.h"
+#include "plugin/server/constants.h"
+#include "plugin/sql/lexer.h"
+#include "wsrep/base/text.h"
 #include "wsrep/os/clock.h"
 
 #include <limits.h>
+#include <stdlib.h>
 #include <string.h>
 
 #define FIRST_CHECK_US 1000 /* a read checks why it still waits, at intervals that double */
 #define CHECK_US 100000
+/* It asks the leader again after this time, which must exceed any round trip. */
+static constexpr int64_t ASK_AGAIN_US = 1'000'000;
 
 struct read {
     int64_t seqno; /* that must be applied */
@@ -83,6 +95,41 @@ static void note_reader(struct ls_provider *p)
     }
 }
 
+/* The statements with which the further connections of a dump tool begin to read. */
+static bool begins_dump(void)
+{
+    size_t len = 0;
+    char *statement = ls_client_text(&len);
+    const struct ls_sql_text text = {statement != NULL ? statement : "", len, 0};
+    struct ls_lexer s = ls_lexer_begin(&text);
+    const char *mark = ls_lexer_skip(&s, "START TRANSACTION")        ? "WITH CONSISTENT SNAPSHOT"
+                       : ls_lexer_skip(&s, "LOCK TABLES|LOCK TABLE") ? "READ LOCAL"
+                       : ls_lexer_skip(&s, "SELECT")                 ? "INTO OUTFILE"
+                                                                     : NULL;
+    const bool begins = mark != NULL && ls_lexer_seek_outer(&s, mark);
+
+    free(statement);
+    return begins;
+}
+
+/* Whether this thread is a worker of the session that has paused the node: it has that user and
+ * host, and begins to dump. It gets the paused state, as it would on a single server. */
+static bool joins_pause(struct ls_provider *p)
+{
+    if (atomic_load(&p->client->current_pauser) == 0 || !begins_dump()) {
+        return false;
+    }
+    const struct ls_party me = ls_description_party();
+
+    ls_mutex_lock(&p->lock);
+    const bool joins = p->gate.pause == LS_PAUSE_HELD &&
+                       p->gate.pauser == atomic_load(&p->client->current_pauser) &&
+                       me.account[0] != '\0' && strcmp(me.account, p->client->pauser_account) == 0;
+    ls_mutex_unlock(&p->lock);
+    return joins;
+}
+
+/* Returns LS_E_INTERRUPTED if the client stops waiting. */
 static enum ls_rc begin_read(struct ls_provider *p, struct read *r, int timeout_s)
 {
     atomic_fetch_add(&p->counters.causal_reads, 1);
@@ -91,9 +138,24 @@ static enum ls_rc begin_read(struct ls_provider *p, struct read *r, int timeout_
     }
     note_reader(p);
     r->deadline_us = deadline_of(p, timeout_s);
-    return ls_streams_await_rollbacks_until(&p->streams, r->deadline_us)
-               ? causal_point(p, r->deadline_us, &r->seqno)
-               : LS_E_TIMEOUT;
+    if (joins_pause(p)) {
+        r->seqno = ls_monitor_position(&p->apply_order);
+        return LS_OK;
+    }
+    for (;;) {
+        const int64_t again_us = ls_clock_us() + ASK_AGAIN_US;
+        const int64_t until_us = again_us < r->deadline_us ? again_us : r->deadline_us;
+        const enum ls_rc rc = ls_streams_await_rollbacks_until(&p->streams, until_us)
+                                  ? causal_point(p, until_us, &r->seqno)
+                                  : LS_E_TIMEOUT;
+
+        if (rc != LS_E_TIMEOUT || until_us == r->deadline_us) {
+            return rc;
+        }
+        if (ls_client_stops_waiting()) {
+            return LS_E_INTERRUPTED;
+        }
+    }
 }
 
 static bool is_statement(struct ls_provider *p, int64_t seqno)
@@ -125,7 +187,8 @@ static bool is_only_behind_ddl(struct ls_provider *p, struct read *r, int64_t un
     return highest < next;
 }
 
-/* Returns LS_E_INTERRUPTED if the statement is killed, and LS_E_BUSY if it is in the way itself. */
+/* Returns LS_E_INTERRUPTED if the client stops waiting, and LS_E_BUSY if it is in the way itself.
+ */
 static enum ls_rc await_applied(struct ls_provider *p, struct read *r)
 {
     enum ls_rc rc = ls_monitor_position(&p->apply_order) >= r->seqno ? LS_OK : LS_E_TIMEOUT;
@@ -146,8 +209,11 @@ static enum ls_rc await_applied(struct ls_provider *p, struct read *r)
         if (rc == LS_E_TIMEOUT && r->has_locks &&
             ls_running_waits_for_me(&p->running, r->seqno + 1, &waiter)) {
             rc = LS_E_BUSY;
-        } else if (rc == LS_E_TIMEOUT && ls_server_is_killed()) {
+        } else if (rc == LS_E_TIMEOUT && ls_client_stops_waiting()) {
             rc = LS_E_INTERRUPTED;
+        } else if (rc == LS_E_TIMEOUT && slice_us == CHECK_US &&
+                   ls_locked_refuse_wait(p, r->seqno + 1)) {
+            rc = LS_E_BUSY;
         }
         slice_us = 2 * slice_us < CHECK_US ? 2 * slice_us : CHECK_US;
     }
@@ -158,12 +224,29 @@ static enum ls_rc await_applied(struct ls_provider *p, struct read *r)
     return atomic_load(&p->state.inconsistent) ? LS_E_NOT_PRIMARY : rc;
 }
 
+/* Gives a failed wait its error. The server's own is 1205, which tells the client to repeat its
+ * transaction, so it must not follow a commit, as in COMMIT AND CHAIN. */
+static void fail_read(enum ls_rc rc)
+{
+    if (ls_answer_statement_may_have_committed()) {
+        (void)ls_server_fail_statement(
+            "The last transaction is committed: do not repeat it. The next one has not begun, "
+            "because this node could not catch up with the cluster");
+    }
+    ls_error_handler_fail_wait(rc == LS_E_NOT_PRIMARY   ? LS_ER_UNKNOWN_COM_ERROR
+                               : rc == LS_E_INTERRUPTED ? LS_ER_QUERY_INTERRUPTED
+                                                        : 0);
+}
+
 static wsrep_status_t wait_causal(struct ls_provider *p, int timeout_s)
 {
     struct read r = {};
     enum ls_rc rc = begin_read(p, &r, timeout_s);
 
     rc = rc == LS_OK ? await_applied(p, &r) : rc;
+    if (rc != LS_OK) {
+        fail_read(rc);
+    }
     return rc == LS_OK ? WSREP_OK : rc == LS_E_TIMEOUT ? WSREP_TRX_MISSING : WSREP_CONN_FAIL;
 }
 
@@ -179,6 +262,9 @@ static enum ls_read_wait wait_with_locks(struct ls_provider *p, bool begins)
     enum ls_rc rc = begins ? begin_read(p, &locked_read, -1) : LS_OK;
     rc = rc == LS_OK ? await_applied(p, &locked_read) : rc;
     ls_server_wait_end();
+    if (rc == LS_E_NOT_PRIMARY || rc == LS_E_TIMEOUT) { /* the caller knows the other causes */
+        fail_read(rc);
+    }
     return rc == LS_OK ? LS_READ_CURRENT : rc == LS_E_BUSY ? LS_READ_BLOCKS : LS_READ_FAILED;
 }
 
@@ -199,9 +285,15 @@ void ls_sync_wait_before_pause(struct ls_provider *p)
     bool is_current = ls_read_session_waits() && begin_read(p, &r, -1) == LS_OK;
 
     while (is_current && atomic_load(&p->delivered_seqno) < r.seqno) {
-        is_current = ls_clock_us() < r.deadline_us && ls_state_accepts_writes(p);
+        is_current = ls_clock_us() < r.deadline_us && ls_state_accepts_writes(p) &&
+                     !ls_client_stops_waiting();
         ls_thread_sleep(FIRST_CHECK_US);
     }
+    const struct ls_party me = ls_description_party();
+
+    ls_mutex_lock(&p->lock);
+    ls_text_copy(p->client->pauser_account, LS_ACCOUNT_SIZE, me.account);
+    ls_mutex_unlock(&p->lock);
     atomic_store(&p->client->current_pauser, is_current ? ls_server_connection_id() : 0);
 }
 

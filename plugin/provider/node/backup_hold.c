@@ -3,6 +3,7 @@
 
 #include "plugin/provider/mariadb/server/abi/server.h"
 #include "plugin/provider/mariadb/server/locks/backup_lock.h"
+#include "plugin/provider/mariadb/server/session/client_socket.h"
 #include "plugin/provider/mariadb/server/session/public_session.h"
 #include "plugin/provider/node/node.h"
 
@@ -39,7 +40,7 @@ bool ls_backup_hold_unordered(struct ls_provider *p)
 {
     while (ls_backup_hold_applies(p) &&
            (ls_backup_lock_is_unreadable() || (held = ls_backup_lock_try()) == NULL)) {
-        if (ls_server_is_killed()) {
+        if (ls_client_stops_waiting()) {
             return false;
         }
         ls_server_wait_begin();

@@ -210,10 +210,11 @@ static void log_wait(struct watch *w, const struct wait *s, const char *text, bo
     w->wait_log_us = s->now_us + LOG_AGAIN_US;
 }
 
-/* A client that waits for flow control checks whether the lock is its own (client/locked.h). */
+/* A client that waits for flow control then checks whether the lock is its own (client/locked.h),
+ * and whether it is killed or gone. */
 static void publish_lock_wait(struct ls_provider *p, bool locked_out)
 {
-    struct ls_engine *e = locked_out ? ls_node_use_engine(p) : NULL;
+    struct ls_engine *e = atomic_load(&p->counters.send_now) > 0 ? ls_node_use_engine(p) : NULL;
 
     atomic_store(&p->stall.locked_out, locked_out);
     if (e != NULL) {

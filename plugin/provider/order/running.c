@@ -152,9 +152,9 @@ bool ls_running_is_on(struct ls_running *r, int64_t seqno, unsigned long connect
     return found;
 }
 
-bool ls_running_waits_for_me(struct ls_running *r, int64_t before, int64_t *seqno)
+static bool finds_waiter(struct ls_running *r, void *holder, bool may_assume, int64_t before,
+                         int64_t *seqno)
 {
-    void *me = ls_server_connection();
     bool found = false;
 
     ls_mutex_lock(&r->lock);
@@ -162,11 +162,22 @@ bool ls_running_waits_for_me(struct ls_running *r, int64_t before, int64_t *seqn
         *seqno = atomic_load(&o->seqno);
         /* The applier may have gone on to a later write-set while the graph was read. */
         found = *seqno > 0 && *seqno < before &&
-                (ls_lock_waits_for(o->connection, me) || is_stalled_in_fragment(o)) &&
+                (ls_lock_waits_for(o->connection, holder) ||
+                 (may_assume && is_stalled_in_fragment(o))) &&
                 atomic_load(&o->seqno) == *seqno;
     }
     ls_mutex_unlock(&r->lock);
     return found;
+}
+
+bool ls_running_waits_for_me(struct ls_running *r, int64_t before, int64_t *seqno)
+{
+    return finds_waiter(r, ls_server_connection(), true, before, seqno);
+}
+
+bool ls_running_is_blocked_by(struct ls_running *r, void *holder, int64_t before, int64_t *seqno)
+{
+    return finds_waiter(r, holder, false, before, seqno);
 }
 
 bool ls_running_waits_for_lock(struct ls_running *r, int64_t seqno, unsigned long *holder_id)

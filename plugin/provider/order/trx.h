@@ -134,6 +134,7 @@ struct ls_trx {
     bool may_lack_rows;   /* InnoDB may have taken back rows whose events stay (client/guard.h) */
     enum ls_rc append_rc; /* the first failure to add a key or data to `builder` */
     uint32_t flags;       /* enum ls_ws_flag, as sent */
+    int64_t submitted_us; /* since when it waits to be sent */
     struct ls_ws_builder *builder;
     struct ls_key_names key_names;
     struct ls_trx_rows rows;

@@ -644,7 +644,7 @@ static void drain_for_final(struct ls_provider *p, void *recv_ctx, int64_t seqno
 {
     int64_t deadline_us = atomic_load(&p->state.inconsistent) ? ls_clock_us() + FINAL_DRAIN_US : -1;
 
-    ls_apply_drain(p, recv_ctx, seqno, deadline_us, NULL, "before this server ends");
+    ls_apply_drain(p, recv_ctx, seqno, deadline_us, "before this server ends");
 }
 
 /* Shutdown hangs until the server has seen this view and every receiver has returned (trap 38). */

@@ -71,7 +71,7 @@ void ls_donation_begin(struct ls_provider *p, void *recv_ctx, struct ls_item *it
     wsrep_buf_t state = {NULL, 0};
     wsrep_gtid_t at;
 
-    ls_apply_drain(p, recv_ctx, item->seqno, -1, NULL, "before this node can be the donor");
+    ls_apply_drain(p, recv_ctx, item->seqno, -1, "before this node can be the donor");
     if (atomic_load(&p->state.inconsistent)) {
         return;
     }

@@ -7,6 +7,7 @@
 #include "plugin/provider/ddl/build/relatives.h"
 #include "plugin/provider/mariadb/formats/summary.h"
 #include "plugin/provider/mariadb/server/abi/server.h"
+#include "plugin/provider/mariadb/server/session/client_socket.h"
 #include "plugin/provider/mariadb/server/session/isolation.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/state.h"
@@ -116,7 +117,8 @@ static bool stops_rows(struct ls_provider *p, const struct ls_trx *trx)
  */
 static bool may_wait(struct ls_provider *p)
 {
-    return !ls_server_is_killed() && !ls_server_holds_table_locks() && ls_state_accepts_commits(p);
+    return !ls_client_stops_waiting() && !ls_server_holds_table_locks() &&
+           ls_state_accepts_commits(p);
 }
 
 bool ls_build_guard_refuses_commit(struct ls_provider *p, struct ls_trx *trx)

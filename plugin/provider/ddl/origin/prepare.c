@@ -15,6 +15,7 @@
 #include "plugin/provider/mariadb/server/abi/server.h"
 #include "plugin/provider/mariadb/server/checks/routine_grants.h"
 #include "plugin/provider/mariadb/server/checks/unreplicated.h"
+#include "plugin/provider/mariadb/server/session/client_socket.h"
 #include "plugin/provider/mariadb/server/session/session.h"
 #include "plugin/provider/mariadb/server/session/statement_session.h"
 #include "plugin/provider/mariadb/server/sql/nested_sql.h"
@@ -48,7 +49,7 @@ static void catch_up(void)
     }
     const int64_t seqno = atomic_load(&p->delivered_seqno);
     ls_server_wait_begin();
-    while (ls_state_accepts_commits(p) && !ls_server_is_killed() &&
+    while (ls_state_accepts_commits(p) && !ls_client_stops_waiting() &&
            ls_monitor_wait(&p->apply_order, seqno, ls_clock_us() + LS_LOCKED_CHECK_US, NULL,
                            NULL) == LS_E_TIMEOUT) {
     }

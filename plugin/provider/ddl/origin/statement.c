@@ -41,6 +41,7 @@
 #include "gcomm/log/segment.h"
 #include "plugin/provider/ddl/origin/request.h"
 #include "plugin/provider/ddl/origin/survey.h"
+#include "plugin/provider/mariadb/server/session/client_socket.h"
 #include "plugin/provider/mariadb/server/session/session.h"
 #include "wsrep/base/alloc.h"
 #include "wsrep/base/assert.h"
@@ -124,6 +125,9 @@ static wsrep_status_t fail_start(struct ls_provider *p, struct ls_trx *toi, enum
         pass(p, toi->seqno);
         ls_progress_applied(p);
         return WSREP_TRX_FAIL;
+    }
+    if (why == LS_E_INTERRUPTED && ls_server_is_killed()) {
+        ls_ddl_fail("Killed while it waited for flow control. No node executes the statement");
     }
     return why == LS_E_TOOBIG ? WSREP_SIZE_EXCEEDED : WSREP_CONN_FAIL;
 }
@@ -262,7 +266,7 @@ static bool await_earlier(struct ls_provider *p, int64_t upto, const struct ls_t
            ls_monitor_wait(&p->apply_order, upto, ls_clock_us() + LS_LOCKED_CHECK_US, NULL, NULL) ==
                LS_E_TIMEOUT) {
         deadlock = ls_locked_is_deadlock(p, seqno, &waiter);
-        yields = (deadlock || ls_server_is_killed() || blocks_earlier(p, seqno)) &&
+        yields = (deadlock || ls_client_stops_waiting() || blocks_earlier(p, seqno)) &&
                  (toi == NULL || hand_over(p, toi));
     }
     ls_server_wait_end();
@@ -395,7 +399,7 @@ static wsrep_status_t submit(struct ls_provider *p, struct ls_ddl_request *r, st
     }
     rc = ls_submit_and_wait(p, toi, r->in.flags | LS_WS_ISOLATION | r->toi.flags,
                             r->in.first != 0 ? (uint64_t)r->in.first : WSREP_UNDEFINED_TRX_ID,
-                            LS_SUBMIT_UNTIL_SENT);
+                            LS_SUBMIT_UNTIL_KILLED);
     return rc == LS_OK && toi->state == LS_TRX_CERTIFIED ? enter(p, r, toi, sent_us, meta)
                                                          : fail_start(p, toi, rc);
 }

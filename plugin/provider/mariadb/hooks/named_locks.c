@@ -386,11 +386,6 @@ void ls_named_locks_fail(unsigned code, const char *text)
     ls_symbols.report_error(code, "%s", 0, text);
 }
 
-bool ls_named_locks_client_is_gone(void)
-{
-    return ls_symbols.is_connected(ls_symbols.current()) == 0;
-}
-
 /* ---- releases that the server has not run ---- */
 
 /* Whether the session holds one of the cluster's locks. The functions below may be called only

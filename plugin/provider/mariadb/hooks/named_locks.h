@@ -44,8 +44,6 @@ void ls_named_locks_intercept(const struct ls_named_lock_calls *calls, void *ctx
 
 /* Gives this thread's statement an error, from within one of those calls. */
 void ls_named_locks_fail(unsigned code, const char *text);
-/* Whether this thread's client has disconnected. For those calls too. */
-bool ls_named_locks_client_is_gone(void);
 
 /* The rest concerns this thread's session, outside the four functions. */
 

@@ -5,6 +5,7 @@
 #include "plugin/provider/mariadb/hooks/named_locks.h"
 #include "plugin/provider/mariadb/server/abi/server.h"
 #include "plugin/provider/mariadb/server/locks/lock_waits.h"
+#include "plugin/provider/mariadb/server/session/client_socket.h"
 #include "plugin/provider/transparent/locks.h"
 #include "plugin/provider/transparent/rules/lock_pace.h"
 #include "plugin/server/constants.h"
@@ -108,7 +109,7 @@ static enum outcome check_session(struct wait *w)
         return PENDING;
     }
     w->client_check_us = now_us + CLIENT_CHECK_US;
-    return ls_named_locks_client_is_gone() ? TIMED_OUT : PENDING;
+    return ls_client_socket_is_closed() ? TIMED_OUT : PENDING;
 }
 
 /* ---- releasing ---- */

@@ -3,6 +3,7 @@
 
 #include "plugin/binlog/sequence_row.h"
 #include "plugin/provider/mariadb/server/abi/server.h"
+#include "plugin/provider/mariadb/server/session/client_socket.h"
 #include "plugin/provider/mariadb/server/transparent/transparent.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/state.h"
@@ -20,7 +21,7 @@ constexpr size_t PAYLOAD_MAX = 1024;
 #define FIRST_ID (UINT64_C(1) << 62) /* above the ids of the server's transactions */
 
 /* Waits briefly for a change of the slot, with the lock held. Returns false if the session is
- * killed. */
+ * killed, or its client has gone. */
 static bool await_change(struct ls_sequence_use *u)
 {
     ls_mutex *lock = &u->p->sequences->lock;
@@ -29,7 +30,7 @@ static bool await_change(struct ls_sequence_use *u)
         return true;
     }
     ls_mutex_unlock(lock);
-    const bool is_killed = ls_server_is_shutting_down();
+    const bool is_killed = ls_server_is_shutting_down() || ls_client_socket_is_closed();
     ls_mutex_lock(lock);
     return !is_killed;
 }
@@ -178,14 +179,19 @@ static bool submit(struct ls_provider *p, const uint8_t *payload, size_t size)
     return rc == LS_OK;
 }
 
-static void await_applied(struct ls_provider *p, int64_t seqno)
+/* Returns false if the client stops waiting. */
+static bool await_applied(struct ls_provider *p, int64_t seqno)
 {
     const int64_t deadline_us = ls_clock_us() + APPLY_WAIT_US;
 
     while (ls_monitor_wait(&p->apply_order, seqno, ls_clock_us() + KILL_CHECK_US, NULL, NULL) !=
                LS_OK &&
-           ls_clock_us() < deadline_us && !ls_server_is_shutting_down()) {
+           ls_clock_us() < deadline_us) {
+        if (ls_server_is_shutting_down() || ls_client_socket_is_closed()) {
+            return false;
+        }
     }
+    return true;
 }
 
 enum ls_request_state ls_reservation_order(struct ls_sequence_use *u, struct ls_point from,
@@ -209,11 +215,8 @@ enum ls_request_state ls_reservation_order(struct ls_sequence_use *u, struct ls_
     const struct ls_sequence_request answered = slot->request;
     slot->request.state = LS_REQUEST_NONE;
     ls_mutex_unlock(&all->lock);
-    if (answered.seqno > 0) {
-        await_applied(u->p, answered.seqno);
-    }
+    const bool has_ended = answered.state == LS_REQUEST_SENT ||
+                           (answered.seqno > 0 && !await_applied(u->p, answered.seqno));
     ls_server_wait_end();
-    return !is_sent                            ? LS_REQUEST_LOST
-           : answered.state == LS_REQUEST_SENT ? LS_REQUEST_NONE
-                                               : answered.state;
+    return !is_sent ? LS_REQUEST_LOST : has_ended ? LS_REQUEST_NONE : answered.state;
 }

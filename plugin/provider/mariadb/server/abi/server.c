@@ -353,6 +353,20 @@ void ls_server_release_locks(void *connection)
     }
 }
 
+void ls_server_close_handlers(void *connection)
+{
+    if (ls_symbols.close_handlers != NULL) {
+        ls_symbols.close_handlers(connection);
+    }
+}
+
+void ls_server_end_backup_lock(void *connection)
+{
+    if (ls_symbols.backup_unlock != NULL) {
+        ls_symbols.backup_unlock(connection);
+    }
+}
+
 /* After a TOI statement that was not ordered, the server replaces any error but this one and 1213
  * by "lock wait timeout". */
 bool ls_server_fail_statement(const char *reason)

@@ -85,6 +85,11 @@ bool ls_server_has_finished(unsigned long id);
  * locks, for which the replay itself would wait. This releases them. connection: the client's, or
  * NULL. */
 void ls_server_release_locks(void *connection);
+/* Closes the tables of a connection's HANDLER statements, which the server opens again at their
+ * next use. The connection must be one whose statement this thread executes or replays. */
+void ls_server_close_handlers(void *connection);
+/* Does to such a connection what BACKUP UNLOCK does. */
+void ls_server_end_backup_lock(void *connection);
 /* Sets the error of this thread's TOI statement: 1180 with this text. False: it cannot be set. */
 bool ls_server_fail_statement(const char *reason);
 /* The same for an error that the server is about to raise itself. `reason` must be static. */

@@ -264,6 +264,8 @@ typedef void ls_server_error_handler(unsigned code, const char *text, unsigned l
        void *context, void *thd)                                                                   \
     FN(LS_FOR_SAFETY, close_connection, "_Z16close_connectionP3THDj", void, void *thd,             \
        unsigned error)                                                                             \
+    FN(0, backup_unlock, "_Z13backup_unlockP3THD", void, void *thd)                                \
+    FN(0, close_handlers, "_Z24mysql_ha_cleanup_no_freeP3THD", void, void *thd)                    \
     VAR(LS_FOR_SAFETY, replayers, "wsrep_replaying", int)                                          \
     VAR(LS_FOR_SAFETY, replayers_lock, "LOCK_wsrep_replaying", void)                               \
     /* DDL waits for a donor's backup */                                                           \
@@ -415,8 +417,6 @@ typedef void ls_server_error_handler(unsigned code, const char *text, unsigned l
     FN(LS_FOR_SAFETY, unlock, "wsrep_thd_UNLOCK", void, const void *thd)                           \
     /* a stream of another node is not taken for a local transaction */                            \
     VAR(LS_FOR_SAFETY, next_query_id, "global_query_id", _Atomic unsigned long long)               \
-    /* a wait for a named lock ends with its client */                                             \
-    FN(LS_FOR_TRANSPARENT, is_connected, "thd_is_connected", int, void *thd)                       \
     /* early commits resume after a causal read */                                                 \
     FN(LS_FOR_SAFETY, find_connection, "_Z17find_thread_by_idxb", void *, long long id,            \
        bool of_query)                                                                              \

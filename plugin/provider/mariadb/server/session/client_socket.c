@@ -57,6 +57,27 @@ bool ls_client_socket_close_any_after_answer(void)
     return connection != NULL && find_net(connection, &net) && ls_hang_up_any_after_answer(net.fd);
 }
 
+bool ls_client_socket_exists(void)
+{
+    const char *connection = ls_server_connection();
+    struct ls_server_net net;
+
+    return connection != NULL && find_net(connection, &net);
+}
+
+bool ls_client_socket_is_closed(void)
+{
+    const char *connection = ls_server_connection();
+    struct ls_server_net net;
+
+    return connection != NULL && find_net(connection, &net) && ls_hang_up_is_by_peer(net.fd);
+}
+
+bool ls_client_stops_waiting(void)
+{
+    return ls_server_is_killed() || ls_client_socket_is_closed();
+}
+
 bool ls_client_socket_peer(const void *connection, char *out, size_t size)
 {
     struct ls_server_net net;

@@ -12,6 +12,14 @@ bool ls_client_socket_close_after_answer(void);
  * that the client has sent may still run. */
 bool ls_client_socket_close_any_after_answer(void);
 
+/* Whether this thread serves a client, as against an SST, an event or the provider itself. */
+bool ls_client_socket_exists(void);
+/* Whether that client has disconnected. It costs a system call. */
+bool ls_client_socket_is_closed(void);
+/* Whether a wait of this thread must end: its statement is killed, or its client has disconnected.
+ * Work that has begun goes on after a disconnect, as on a single server. */
+bool ls_client_stops_waiting(void);
+
 /* Writes the numeric address of the other end of any client's connection, which must not end
  * meanwhile. Under the PROXY protocol that is the proxy, while the server knows only the client.
  * False: it is no TCP socket, or was not found. */
