@@ -20,6 +20,7 @@
 #include "plugin/provider/recv/context.h"
 
 #include "gcomm/engine/peer_commits.h"
+#include "plugin/provider/mariadb/server/abi/patches.h"
 #include "plugin/server/constants.h"
 #include "plugin/sql/lexer.h"
 #include "wsrep/base/text.h"
@@ -282,7 +283,10 @@ static enum ls_read_wait resume_without_locks(void *p)
 void ls_sync_wait_before_pause(struct ls_provider *p)
 {
     struct read r = {};
-    bool is_current = ls_read_session_waits() && begin_read(p, &r, -1) == LS_OK;
+    /* Without patches, the session's wsrep_sync_wait is unknown. */
+    const bool waits =
+        ls_patches_have(LS_FOR_SAFETY) ? ls_read_session_waits() : ls_client_socket_exists();
+    bool is_current = waits && begin_read(p, &r, -1) == LS_OK;
 
     while (is_current && atomic_load(&p->delivered_seqno) < r.seqno) {
         is_current = ls_clock_us() < r.deadline_us && ls_state_accepts_writes(p) &&
