@@ -98,3 +98,26 @@ uint64_t ls_sql_definition_hash(const char *text, size_t len, bool *sequence)
     }
     return s.hash + invisible;
 }
+
+/* ---- defaults that comparisons leave out ---- */
+
+#define CLAUSE " DEFAULT NULL"
+
+size_t ls_null_defaults_remove(char *text, size_t len)
+{
+    size_t kept = 0;
+
+    for (const char *at = text, *end = text + len; at < end;) {
+        if (strncmp(at, CLAUSE, strlen(CLAUSE)) == 0 &&
+            strchr(" ,\n", at[strlen(CLAUSE)]) != NULL) {
+            at += strlen(CLAUSE);
+            continue;
+        }
+        const size_t size = ls_sql_token_at(at, end, LS_SQL_BACKSLASH_ESCAPES).size;
+        memmove(text + kept, at, size);
+        kept += size;
+        at += size;
+    }
+    text[kept] = '\0';
+    return kept;
+}

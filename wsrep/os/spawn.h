@@ -2,6 +2,8 @@
 #ifndef LS_OS_SPAWN_H
 #define LS_OS_SPAWN_H
 
+#include "wsrep/base/error.h"
+
 #define LS_SPAWN_NOTHING (-1) /* as a descriptor: /dev/null */
 
 struct ls_spawn_user {
@@ -26,5 +28,13 @@ struct ls_spawn_plan {
 int ls_spawn(const struct ls_spawn_plan *plan, int *pid);
 /* Waits for its end, and returns the status as waitpid() gives it; -1 if that fails. */
 int ls_spawn_wait(int pid);
+
+/* ---- a program's output ---- */
+
+/* Runs a small program and returns what it prints. */
+
+/* argv ends with NULL; its first word is looked up in PATH, and no shell is involved. *out is the
+ * standard output with a NUL, for free(). It is an error unless the program exits with 0. */
+enum ls_rc ls_capture(const char *const argv[], char **out, struct ls_error *err);
 
 #endif

@@ -2,8 +2,8 @@
 #include "plugin/ctl/cli/server_facts.h"
 
 #include "plugin/ctl/cli/option_file.h"
-#include "wsrep/os/capture.h"
 #include "wsrep/os/file.h"
+#include "wsrep/os/spawn.h"
 #include "wsrep/os/thread.h"
 
 #include <stdio.h>

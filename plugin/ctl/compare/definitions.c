@@ -6,7 +6,7 @@
 #include "plugin/ctl/compare/align.h"
 #include "plugin/ctl/compare/report.h"
 #include "plugin/settings/table.h"
-#include "plugin/sql/null_defaults.h"
+#include "plugin/sql/definition_hash.h"
 
 #include <mysqld_error.h>
 #include <stdio.h>

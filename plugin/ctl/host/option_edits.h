@@ -1,5 +1,5 @@
 /* The editor of option files. It replaces a file atomically, and keeps its owner, its mode and
- * every byte of the lines that do not change. */
+ * every byte of the lines that do not change. It also finds the place of the node's own file. */
 #ifndef LS_CTL_HOST_OPTION_EDITS_H
 #define LS_CTL_HOST_OPTION_EDITS_H
 

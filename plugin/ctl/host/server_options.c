@@ -6,8 +6,8 @@
 #include "plugin/ctl/host/service.h"
 #include "plugin/ctl/os/host.h"
 #include "plugin/settings/server_help.h"
-#include "wsrep/os/capture.h"
 #include "wsrep/os/machine.h"
+#include "wsrep/os/spawn.h"
 
 #include <stdlib.h>
 #include <string.h>

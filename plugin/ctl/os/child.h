@@ -1,4 +1,5 @@
-/* Runs another program in the background, with its output in a file. */
+/* Runs another program in the background, with its output in a file, and ends what it has started.
+ */
 #ifndef LS_CTL_OS_CHILD_H
 #define LS_CTL_OS_CHILD_H
 

@@ -13,7 +13,6 @@
 #include "plugin/provider/order/trx.h"
 
 #include "plugin/binlog/ctas.h"
-#include "plugin/binlog/delete_first.h"
 #include "plugin/binlog/events.h"
 #include "plugin/binlog/row_heads.h"
 #include "plugin/binlog/table_writes.h"

@@ -9,9 +9,9 @@
 #include "plugin/records/patching.h"
 
 #include "wsrep/base/logger.h"
-#include "wsrep/os/build_id.h"
 #include "wsrep/os/file.h"
 #include "wsrep/os/process.h"
+#include "wsrep/os/program.h"
 
 #include <limits.h>
 #include <stdio.h>

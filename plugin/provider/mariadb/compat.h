@@ -3,7 +3,7 @@
 #define LS_PROVIDER_MARIADB_COMPAT_H
 
 #include "gcomm/wire/report.h"
-#include "wsrep/os/build_id.h"
+#include "wsrep/os/program.h"
 
 #include <stdatomic.h>
 

@@ -14,7 +14,7 @@
 #include "plugin/problems/public.h"
 #include "wsrep/base/assert.h"
 #include "wsrep/os/clock.h"
-#include "wsrep/os/libraries.h"
+#include "wsrep/os/program.h"
 
 #include <stdarg.h>
 #include <stdio.h>

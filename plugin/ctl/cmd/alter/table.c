@@ -2,8 +2,8 @@
 #include "plugin/ctl/cmd/alter/table.h"
 
 #include "plugin/ctl/schema/foreign_keys.h"
+#include "plugin/sql/definition_hash.h"
 #include "plugin/sql/lexer.h"
-#include "plugin/sql/null_defaults.h"
 #include "wsrep/base/alloc.h"
 #include "wsrep/base/hash.h"
 

@@ -35,8 +35,8 @@
 #include "sst/state/upgrade_record.h"
 #include "wsrep/base/alloc.h"
 #include "wsrep/base/error.h"
-#include "wsrep/os/capture.h"
 #include "wsrep/os/file.h"
+#include "wsrep/os/spawn.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -1,7 +1,7 @@
-/* Reads and executes the CREATE statement of a view, routine, trigger or event. Its meaning depends
- * on the *context* in which it was written: a JSON object with the client's `charset`, the
- * connection's `collation`, the sql_mode as `mode`, and perhaps the time `zone` and the default of
- * its database as `db_collation`. After a failure, see n->error. */
+/* Reads, renames and executes the CREATE statement of a view, routine, trigger or event. Its
+ * meaning depends on the *context* in which it was written: a JSON object with the client's
+ * `charset`, the connection's `collation`, the sql_mode as `mode`, and perhaps the time `zone` and
+ * the default of its database as `db_collation`. After a failure, see n->error. */
 #ifndef LS_CTL_CMD_RESTORE_STORED_TEXT_H
 #define LS_CTL_CMD_RESTORE_STORED_TEXT_H
 

@@ -13,7 +13,7 @@
 #include "plugin/sql/rewrite.h"
 #include "wsrep/base/alloc.h"
 #include "wsrep/base/text.h"
-#include "wsrep/os/libraries.h"
+#include "wsrep/os/program.h"
 #include "wsrep/os/sha1.h"
 #include "wsrep/os/thread.h"
 

@@ -5,7 +5,6 @@
 #include "plugin/server/constants.h"
 #include "plugin/sql/definition_hash.h"
 
-#include "plugin/sql/null_defaults.h"
 #include "wsrep/base/assert.h"
 #include "wsrep/base/cursor.h"
 #include "wsrep/base/hash.h"

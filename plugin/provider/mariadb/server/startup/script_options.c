@@ -6,8 +6,8 @@
 
 #include "sst/transport/script.h"
 #include "wsrep/base/scope.h"
-#include "wsrep/os/capture.h"
 #include "wsrep/os/process.h"
+#include "wsrep/os/spawn.h"
 
 #include <ctype.h>
 #include <limits.h>
