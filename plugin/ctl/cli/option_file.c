@@ -2,7 +2,7 @@
  * lets the files override the caller, and takes a byte-order mark for a syntax error. */
 #include "plugin/ctl/cli/option_file.h"
 
-#include "plugin/ctl/cli/server_facts.h"
+#include "plugin/ctl/cli/server_version.h"
 #include "plugin/ctl/cli/text.h"
 #include "plugin/ctl/os/admin.h"
 #include "plugin/ctl/os/input.h"

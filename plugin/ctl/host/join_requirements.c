@@ -4,7 +4,7 @@
 #include "gcomm/core/config.h"
 #include "plugin/ctl/cli/option_file.h"
 #include "plugin/ctl/cli/output.h"
-#include "plugin/ctl/cli/server_facts.h"
+#include "plugin/ctl/cli/server_version.h"
 #include "plugin/ctl/cluster/cluster.h"
 #include "plugin/ctl/host/server.h"
 #include "plugin/ctl/host/server_options.h"

@@ -12,7 +12,7 @@
 #include "gcomm/log/identity.h"
 #include "gcomm/log/log.h"
 #include "plugin/ctl/cli/option_file.h"
-#include "plugin/ctl/cli/server_facts.h"
+#include "plugin/ctl/cli/server_paths.h"
 #include "plugin/ctl/cli/text.h"
 #include "plugin/ctl/os/admin.h"
 #include "sst/state/grastate.h"

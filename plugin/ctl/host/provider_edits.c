@@ -1,7 +1,7 @@
 /* Every line that names a provider or its options is changed, not only the last one, so that none
  * is left behind when another is removed. */
 #include "plugin/ctl/host/provider_edits.h"
-#include "plugin/ctl/cli/server_facts.h"
+#include "plugin/ctl/cli/server_paths.h"
 #include "plugin/ctl/host/node_options.h"
 
 #include "gcomm/options/option_table.h"

@@ -7,7 +7,7 @@
 #include "plugin/ctl/host/arbitrator.h"
 #include "plugin/ctl/host/option_edits.h"
 #include "plugin/ctl/host/tls_files.h"
-#include "plugin/ctl/host/tls_renewal.h"
+#include "plugin/ctl/host/tls_new_ca.h"
 #include "plugin/ctl/host/tls_trust.h"
 #include "plugin/ctl/os/host.h"
 #include "wsrep/base/alloc.h"

@@ -18,13 +18,4 @@ bool ls_unpatched_add_settings(struct ls_ctl_buf *b);
  * its build, and restarts it. */
 enum ls_rc ls_unpatched_settle(struct ls_ctl_node *n, struct ls_error *err);
 
-/* ---- causal reads ---- */
-
-/* Takes wsrep_sync_wait out of the settings of a new node that lacks patches. */
-
-/* Turns the setting off in the node's file and on the running node `n`, and says so. Does nothing
- * if the server has all patches, or another file has the setting. Only the server knows its
- * patches, so this comes after its start. */
-enum ls_rc ls_setup_causal_reads_settle(struct ls_ctl_node *n, struct ls_error *err);
-
 #endif

@@ -6,7 +6,7 @@
 #include "plugin/ctl/cli/interrupt.h"
 #include "plugin/ctl/cli/option_file.h"
 #include "plugin/ctl/cli/output.h"
-#include "plugin/ctl/cli/server_facts.h"
+#include "plugin/ctl/cli/server_version.h"
 #include "plugin/ctl/cli/text.h"
 #include "plugin/ctl/cluster/login.h"
 #include "plugin/ctl/cluster/wait.h"

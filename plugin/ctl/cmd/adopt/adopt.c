@@ -21,6 +21,7 @@
 #include "plugin/ctl/host/service.h"
 #include "plugin/ctl/host/tls_adoption.h"
 #include "plugin/ctl/host/tls_files.h"
+#include "plugin/ctl/host/tls_new_ca.h"
 #include "plugin/ctl/host/tls_renewal.h"
 #include "plugin/ctl/host/tls_trust.h"
 #include "plugin/ctl/os/host.h"

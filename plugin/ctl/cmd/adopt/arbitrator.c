@@ -8,6 +8,7 @@
 #include "plugin/ctl/host/service.h"
 #include "plugin/ctl/host/tls_adoption.h"
 #include "plugin/ctl/host/tls_files.h"
+#include "plugin/ctl/host/tls_new_ca.h"
 #include "plugin/ctl/host/tls_renewal.h"
 #include "plugin/ctl/os/admin.h"
 #include "plugin/ctl/os/child.h"

@@ -4,7 +4,7 @@
 #include "gcomm/options/option_table.h"
 #include "plugin/ctl/cli/option_file.h"
 #include "plugin/ctl/cli/output.h"
-#include "plugin/ctl/cli/server_facts.h"
+#include "plugin/ctl/cli/server_paths.h"
 #include "plugin/ctl/cli/text.h"
 #include "plugin/ctl/cluster/facts.h"
 #include "plugin/ctl/cmd/diagnose/gather.h"

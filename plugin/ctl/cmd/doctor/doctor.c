@@ -2,7 +2,7 @@
 #include "plugin/ctl/cli/interrupt.h"
 #include "plugin/ctl/cli/option_file.h"
 #include "plugin/ctl/cli/output.h"
-#include "plugin/ctl/cli/server_facts.h"
+#include "plugin/ctl/cli/server_version.h"
 #include "plugin/ctl/cluster/check.h"
 #include "plugin/ctl/cluster/commit_cost.h"
 #include "plugin/ctl/cmd/doctor/checks.h"

@@ -12,6 +12,8 @@
 #include "plugin/ctl/cluster/login.h"
 #include "plugin/ctl/cluster/node.h"
 #include "plugin/ctl/host/arbitrator.h"
+#include "plugin/ctl/host/causal_reads.h"
+#include "plugin/ctl/host/former_cluster.h"
 #include "plugin/ctl/host/machine.h"
 #include "plugin/ctl/host/node_files.h"
 #include "plugin/ctl/host/node_options.h"

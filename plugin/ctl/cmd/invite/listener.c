@@ -6,7 +6,7 @@
 #include "plugin/ctl/archive/store/handover.h"
 #include "plugin/ctl/cli/interrupt.h"
 #include "plugin/ctl/cli/output.h"
-#include "plugin/ctl/cli/server_facts.h"
+#include "plugin/ctl/cli/server_version.h"
 #include "plugin/ctl/cluster/cluster.h"
 #include "plugin/ctl/cluster/jobs.h"
 #include "plugin/ctl/cluster/lease.h"

@@ -5,7 +5,7 @@
 #include "plugin/ctl/cli/command.h"
 #include "plugin/ctl/cli/option_file.h"
 #include "plugin/ctl/cli/output.h"
-#include "plugin/ctl/cli/server_facts.h"
+#include "plugin/ctl/cli/server_paths.h"
 #include "plugin/ctl/cluster/node.h"
 #include "plugin/ctl/cmd/migrate/plan.h"
 #include "plugin/ctl/host/node_options.h"

@@ -1,6 +1,6 @@
 /* The checks in which nodes crash, join or change their role, and the one that reads InnoDB's redo
  * log. */
-#include "plugin/ctl/cli/server_facts.h"
+#include "plugin/ctl/cli/server_version.h"
 #include "plugin/ctl/cmd/test_server/checks.h"
 #include "plugin/records/tested_series.h"
 #include "wsrep/os/file.h"

@@ -1,5 +1,5 @@
 /* The checks of transactions and their locks. */
-#include "plugin/ctl/cli/server_facts.h"
+#include "plugin/ctl/cli/server_version.h"
 #include "plugin/ctl/cmd/test_server/checks.h"
 #include "plugin/records/tested_series.h"
 

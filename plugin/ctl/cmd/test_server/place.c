@@ -2,7 +2,7 @@
 #include "plugin/ctl/cmd/test_server/place.h"
 
 #include "plugin/ctl/cli/interrupt.h"
-#include "plugin/ctl/cli/server_facts.h"
+#include "plugin/ctl/cli/server_version.h"
 #include "plugin/ctl/cluster/wait.h"
 #include "plugin/ctl/os/child.h"
 #include "plugin/ctl/os/folder.h"

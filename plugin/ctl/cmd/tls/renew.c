@@ -1,6 +1,7 @@
 /* lockstepctl tls renew and tls replace-ca. */
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/host/tls_identity.h"
+#include "plugin/ctl/host/tls_new_ca.h"
 #include "plugin/ctl/host/tls_renewal.h"
 #include "plugin/ctl/os/host.h"
 
