@@ -5,6 +5,7 @@
 #include "plugin/sql/functions.h"
 #include "plugin/sql/head.h"
 
+#include <stdckdint.h>
 #include <string.h>
 #include <strings.h>
 
@@ -152,7 +153,9 @@ static bool gets_number(struct ls_lexer s, uint64_t *number)
     }
     *number = 0;
     for (size_t i = 0; i < s.size; i++) {
-        *number = *number * 10 + (uint64_t)(s.at[i] - '0');
+        if (ckd_mul(number, *number, 10) || ckd_add(number, *number, s.at[i] - '0')) {
+            return false;
+        }
     }
     return ls_lexer_next(&s) && (ls_lexer_is_mark(&s, ',') || ls_lexer_is(&s, "FOR"));
 }

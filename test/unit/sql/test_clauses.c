@@ -195,13 +195,28 @@ static void test_variables(void **state)
     free(copy);
 }
 
+static void test_seeds(void **state)
+{
+    const struct ls_sql_text highest = text_of(
+        "SET STATEMENT rand_seed1 = 18446744073709551615, rand_seed2 = 2 FOR ALTER TABLE t FORCE");
+    const struct ls_sql_text beyond = text_of(
+        "SET STATEMENT rand_seed1 = 18446744073709551616, rand_seed2 = 2 FOR ALTER TABLE t FORCE");
+    struct ls_alter alter;
+
+    assert_true(ls_clauses_read_alter(&highest, &alter));
+    assert_true(alter.sets_seeds);
+    assert_int_equal(alter.seeds[0], UINT64_MAX);
+    assert_true(ls_clauses_read_alter(&beyond, &alter));
+    assert_false(alter.sets_seeds);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_existing_rows),       cmocka_unit_test(test_harmless),
         cmocka_unit_test(test_spellings_of_a_call), cmocka_unit_test(test_sql_mode),
         cmocka_unit_test(test_collations),          cmocka_unit_test(test_settings),
-        cmocka_unit_test(test_variables),
+        cmocka_unit_test(test_variables),           cmocka_unit_test(test_seeds),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
