@@ -55,7 +55,7 @@ enum ls_rc ls_error_set(struct ls_error *err, enum ls_rc code, const char *fmt, 
     __attribute__((format(printf, 3, 4)));
 
 #ifdef __clang_analyzer__ /* which does not see error.c: show it the return value */
-#define ls_error_set(err, code, ...) (ls_error_set((err), (code), __VA_ARGS__), (code))
+#define ls_error_set(err, code, ...) ((void)ls_error_set((err), (code), __VA_ARGS__), (code))
 #endif
 
 /* Puts "prefix: " before the text that is there, keeps and returns the code. err may be NULL:
