@@ -39,7 +39,7 @@ bool ls_gate_ignores(const struct ls_gate *g, const struct ls_start_peer *peer);
 /* Whether a later connection with the peer's member id replaces this one (rule 17). */
 bool ls_gate_is_twin(const struct ls_gate *g, const struct ls_start_peer *peer);
 
-/* ---- a WELCOME that has passed (gate_welcome.c) ---- */
+/* ---- a WELCOME that has passed ---- */
 
 /* What the host knows of this node's files, and of the sender. */
 struct ls_gate_welcome {

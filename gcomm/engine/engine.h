@@ -83,12 +83,12 @@ struct ls_engine_options {
     bool tls;                      /* connections between nodes are encrypted with */
     struct ls_tls_files tls_files; /* these (paths and names copied) */
     bool tls_dynamic;              /* socket.dynamic, see ls_net_options */
-    bool tls_transition;           /* it ends by itself, see transition.h */
+    bool tls_transition;           /* it ends by itself, see trust.c */
     /* about once a second, on the loop's thread, with no lock held; must not block; may be NULL */
     void (*chore)(void *ctx);
     void (*watch)(void *ctx); /* as the chore, five times a second */
     /* as the chore, every 10 ms; minority: this node has lost quorum, though the component may
-     * still be primary (minority.c) */
+     * still be primary (loop.c) */
     void (*tick)(void *ctx, bool minority);
     /* As the chore: adds to this node's report what only the caller knows. May be NULL. */
     void (*report)(void *ctx, struct ls_report *out);

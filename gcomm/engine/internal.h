@@ -508,7 +508,7 @@ struct ls_engine {
     bool failed;
     bool cut_off; /* after LEFT: connections are closed */
     bool isolated;
-    bool minority;         /* minority.c */
+    bool minority;         /* loop.c */
     unsigned want_applied; /* the subscription, as the peers know it */
     bool has_readers;      /* likewise */
     bool applied_counted;  /* applied_by_all is kept current */
@@ -539,7 +539,7 @@ struct ls_engine {
     struct ls_config seen_streamed, seen_last;
     uint64_t last_appended;
     uint64_t commit_owed; /* committed, but not yet written and in the stream; 0: nothing is */
-    struct ls_log_pin *evicting; /* eviction.c */
+    struct ls_log_pin *evicting; /* loop.c */
     struct own_index *own;       /* ring: local submissions in the log, not yet committed */
     size_t own_head, own_count, own_cap;
     struct ls_entry *send_entries;

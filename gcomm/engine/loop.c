@@ -17,13 +17,11 @@
 #include "gcomm/engine/disk_full.h"
 #include "gcomm/engine/disks.h"
 #include "gcomm/engine/early.h"
-#include "gcomm/engine/eviction.h"
 #include "gcomm/engine/flow.h"
 #include "gcomm/engine/forming.h"
 #include "gcomm/engine/internal.h"
 #include "gcomm/engine/joining.h"
 #include "gcomm/engine/managed.h"
-#include "gcomm/engine/minority.h"
 #include "gcomm/engine/peer_applied.h"
 #include "gcomm/engine/peers.h"
 #include "gcomm/engine/prefetch.h"
@@ -37,7 +35,6 @@
 #include "gcomm/engine/stream.h"
 #include "gcomm/engine/submit.h"
 #include "gcomm/engine/sync.h"
-#include "gcomm/engine/transition.h"
 #include "gcomm/engine/trust.h"
 #include "gcomm/engine/watchdog.h"
 #include "gcomm/engine/written.h"
@@ -45,6 +42,100 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+
+/* ---- an early loss of quorum (rule 11) ---- */
+
+/* Detects that this node is on the minority side of a partition, long before its view turns
+ * non-primary (rule 11). The server then refuses new statements, which could only wait and end with
+ * an unknown outcome.
+ *
+ * Silence alone proves nothing. The other nodes may be electing a leader, or be stalled on their
+ * disks or CPUs. Waiting is best then, because the cluster does not continue without this node. So
+ * after a short silence the network is checked, and a peer counts as gone only if its machine
+ * acknowledges nothing or there is no connection to it. */
+
+constexpr int64_t DOUBT_US = 200'000; /* two heartbeats */
+constexpr int64_t DECISION_US =
+    800'000; /* with a heartbeat before and some ticks: within a second */
+
+struct question {
+    struct ls_net *net;
+    int64_t limit_us;
+};
+
+static bool reaches(void *ctx, const struct ls_uuid *peer)
+{
+    const struct question *q = ctx;
+
+    return ls_net_reaches(q->net, peer, q->limit_us);
+}
+
+/* An evs.suspect_timeout above its default indicates a network with outages, so the limit grows by
+ * the same factor. */
+static int64_t decision_us(struct ls_engine *e)
+{
+    ls_mutex_lock(&e->mutex);
+    double times = (double)e->params.suspect_us / LS_CORE_SUSPECT_US;
+    ls_mutex_unlock(&e->mutex);
+    return times > 1 ? (int64_t)(times * DECISION_US) : DECISION_US;
+}
+
+/* At each tick. */
+static void check_minority(struct ls_engine *e)
+{
+    struct ls_core_status st;
+
+    if (!e->open) {
+        return; /* keep the value until the server has seen the non-primary view */
+    }
+    ls_core_get_status(e->core, &st);
+    if (st.unbacked_us < DOUBT_US) {
+        e->minority = false;
+        return;
+    }
+    int64_t limit_us = decision_us(e);
+    struct question q = {.net = e->net, .limit_us = limit_us - DOUBT_US};
+    e->minority = ls_core_is_minority(e->core, reaches, &q) && st.unbacked_us >= limit_us;
+}
+
+/* ---- the page cache ---- */
+
+/* Evicts the log segments of a write burst from the page cache (gcomm/log/cache.c), one at a time
+ * on a thread of the loop's pool. */
+
+static void evict(void *arg)
+{
+    struct ls_engine *e = arg;
+
+    ls_log_evict(e->evicting);
+}
+
+static void evict_burst(struct ls_engine *e);
+
+static void evicted(void *arg)
+{
+    struct ls_engine *e = arg;
+
+    e->evicting = NULL;
+    evict_burst(e);
+}
+
+static void evict_burst(struct ls_engine *e)
+{
+    if (e->left || e->evicting != NULL || !ls_log_has_burst(e->log)) {
+        return;
+    }
+    uint64_t needed = ls_core_needed_index(e->core, 0);
+    uint64_t cursor = engine_stream_taken(e).cursor;
+
+    e->evicting = ls_log_take_burst(e->log, cursor < needed ? cursor : needed);
+    if (e->evicting != NULL && ls_loop_work(e->loop, evict, evicted, e) != LS_OK) {
+        ls_log_unpin(e->evicting);
+        e->evicting = NULL;
+    }
+}
+
+/* ---- the loop ---- */
 
 void engine_wake_loop(struct ls_engine *e)
 {
@@ -392,7 +483,7 @@ void engine_loop_tick(void *ctx)
         engine_retention_tick(e);
         engine_purge_check_space(e);
         engine_purge_continue(e);
-        engine_eviction_tick(e);
+        evict_burst(e);
         engine_disk_full_tick(e);
         engine_watchdog_disk_end(e);
         engine_flow_update(e);
@@ -403,7 +494,7 @@ void engine_loop_tick(void *ctx)
         engine_reports_tick(e);
         engine_bulk_send_retry(e);
         update_guard(e);
-        engine_minority_tick(e);
+        check_minority(e);
         if (e->opt.tick != NULL) {
             e->opt.tick(e->opt.chore_ctx, e->minority);
         }

@@ -108,8 +108,4 @@ enum ls_rc ls_log_mark_end(struct ls_log *log, uint64_t durable, struct ls_error
 /* read.c: frees log->plain. */
 void ls_log_forget_plain(struct ls_log *log);
 
-/* recover.c: fills the table from the directory, or starts a new log in it. */
-enum ls_rc ls_log_recover(struct ls_log *log, const struct ls_log_options *opt, bool *damaged,
-                          struct ls_error *err);
-
 #endif

@@ -12,10 +12,119 @@ constexpr size_t KEPT_BYTES = 48 << 20;
 constexpr int64_t IDLE_US = 5'000'000;
 constexpr int64_t RETRY_US = 1'000'000;
 
+/* ---- the reading threads ---- */
+
+/* A thread that runs one read of batch.h at a time for the writer, and frees large batches.
+ * Every function but run() is for the writer's thread. */
+
+static void *run(void *arg)
+{
+    struct ls_read_thread *t = arg;
+
+    ls_mutex_lock(&t->mutex);
+    while (!t->stop || t->garbage != NULL) {
+        struct ls_batch *b = t->garbage;
+
+        if (b != NULL) {
+            t->garbage = b->next;
+            ls_mutex_unlock(&t->mutex);
+            ls_batch_free(b);
+            ls_mutex_lock(&t->mutex);
+        } else if (t->reading) {
+            ls_mutex_unlock(&t->mutex);
+            ls_batch_read(t->log, &t->read);
+            ls_mutex_lock(&t->mutex);
+            t->reading = false;
+            ls_cond_broadcast(&t->changed);
+            if (t->finished != NULL) { /* under the mutex, so that it never follows a cancel */
+                t->finished(t->finished_ctx);
+            }
+        } else {
+            ls_cond_wait(&t->changed, &t->mutex);
+        }
+    }
+    ls_mutex_unlock(&t->mutex);
+    return NULL;
+}
+
+static void read_thread_init(struct ls_read_thread *t, struct ls_log *log,
+                             const struct ls_log_options *opt)
+{
+    t->log = log;
+    t->finished = opt->written;
+    t->finished_ctx = opt->context_ctx;
+    ls_mutex_init(&t->mutex);
+    ls_cond_init(&t->changed);
+}
+
+/* The thread is not busy. If it cannot be started, the caller reads. */
+static void read_thread_start(struct ls_read_thread *t, const struct ls_batch_read *read)
+{
+    t->busy = true;
+    t->read = *read;
+    t->read.cancel = &t->cancel;
+    atomic_store(&t->cancel, false);
+    t->started = t->started || ls_thread_start(&t->thread, "ls-log-read", run, t);
+    if (!t->started) {
+        ls_batch_read(t->log, &t->read);
+        return;
+    }
+    ls_mutex_lock(&t->mutex);
+    t->reading = true;
+    ls_mutex_unlock(&t->mutex);
+    ls_cond_broadcast(&t->changed);
+}
+
+/* The finished read, valid until the next start; NULL: there is none. With `cancel` it waits for
+ * the system call in progress. */
+static struct ls_batch_read *read_thread_take(struct ls_read_thread *t, bool cancel)
+{
+    if (!t->busy) {
+        return NULL;
+    }
+    if (cancel) {
+        atomic_store(&t->cancel, true);
+    }
+    ls_mutex_lock(&t->mutex);
+    while (cancel && t->reading) {
+        ls_cond_wait(&t->changed, &t->mutex);
+    }
+    t->busy = t->reading;
+    ls_mutex_unlock(&t->mutex);
+    return t->busy ? NULL : &t->read;
+}
+
+static void read_thread_free(struct ls_read_thread *t, struct ls_batch *b)
+{
+    if (!t->started) {
+        ls_batch_free(b);
+        return;
+    }
+    ls_mutex_lock(&t->mutex);
+    b->next = t->garbage;
+    t->garbage = b;
+    ls_mutex_unlock(&t->mutex);
+    ls_cond_broadcast(&t->changed);
+}
+
+/* It is not busy. */
+static void read_thread_stop(struct ls_read_thread *t)
+{
+    if (t->started) {
+        ls_mutex_lock(&t->mutex);
+        t->stop = true;
+        ls_mutex_unlock(&t->mutex);
+        ls_cond_broadcast(&t->changed);
+        ls_thread_join(t->thread);
+    }
+    ls_cond_destroy(&t->changed);
+    ls_mutex_destroy(&t->mutex);
+}
+
 void ls_prefetch_init(struct ls_log *log, const struct ls_log_options *opt)
 {
     for (size_t i = 0; i < 2; i++) {
-        ls_read_thread_init(&log->prefetch.threads[i], log, opt);
+        read_thread_init(&log->prefetch.threads[i], log, opt);
     }
 }
 
@@ -87,7 +196,7 @@ static void unref(struct ls_batch *b)
         return;
     }
     if (b->large) { /* free() gives it back to the kernel page by page */
-        ls_read_thread_free(&b->log->prefetch.threads[1], b);
+        read_thread_free(&b->log->prefetch.threads[1], b);
     } else {
         ls_batch_free(b);
     }
@@ -396,7 +505,7 @@ static void start_reads(struct ls_log *log)
             p->wants[kept++] = want;
         } else if (find(log, &want, &i) == NULL && plan(log, &want, &r)) {
             p->delivered_at_start[lane] = p->delivered;
-            ls_read_thread_start(&p->threads[lane], &r);
+            read_thread_start(&p->threads[lane], &r);
         }
     }
     p->want_count = kept;
@@ -467,7 +576,7 @@ bool ls_log_collect(struct ls_log *log, uint64_t delivered, bool *corrupt)
     p->delivered = delivered;
     release_unwritten(p);
     for (size_t lane = 0; lane < 2; lane++) {
-        struct ls_batch_read *r = ls_read_thread_take(&p->threads[lane], false);
+        struct ls_batch_read *r = read_thread_take(&p->threads[lane], false);
 
         if (r != NULL) {
             ls_prefetch_trim(log);
@@ -486,7 +595,7 @@ void ls_log_cancel_reads(struct ls_log *log)
     p->want_count = 0;
     release_unwritten(p);
     for (size_t lane = 0; lane < 2; lane++) {
-        struct ls_batch_read *r = ls_read_thread_take(&p->threads[lane], true);
+        struct ls_batch_read *r = read_thread_take(&p->threads[lane], true);
 
         if (r != NULL) {
             (void)finish(log, r, p->delivered_at_start[lane]);
@@ -516,6 +625,6 @@ void ls_prefetch_free(struct ls_log *log)
 {
     ls_prefetch_forget(log, &log->last);
     for (size_t lane = 0; lane < 2; lane++) {
-        ls_read_thread_stop(&log->prefetch.threads[lane]);
+        read_thread_stop(&log->prefetch.threads[lane]);
     }
 }

@@ -7,7 +7,26 @@
 #ifndef LS_LOG_PREFETCH_H
 #define LS_LOG_PREFETCH_H
 
-#include "gcomm/log/read_thread.h"
+#include "gcomm/log/batch.h"
+#include "wsrep/os/thread.h"
+
+/* Runs one read of batch.h at a time for the writer. */
+struct ls_read_thread {
+    struct ls_log *log;
+    void (*finished)(void *ctx); /* `written` of struct ls_log_options */
+    void *finished_ctx;
+    ls_thread thread;
+    bool started;
+    bool busy; /* from read_thread_start() until read_thread_take() */
+    atomic_bool cancel;
+
+    ls_mutex mutex;
+    ls_cond changed;
+    bool reading; /* `read` is the thread's */
+    bool stop;
+    struct ls_batch_read read;
+    struct ls_batch *garbage;
+};
 
 #define LS_PREFETCH_WANTS 64
 #define LS_PREFETCH_FAILURES 8

@@ -9,7 +9,6 @@
  * process, with a warning if it comes from another. Otherwise the second replaces the first. It
  * does so at once if the first is known to be stalled (stall.c). */
 #include "gcomm/net/internal.h"
-
 #include "wsrep/base/assert.h"
 #include "wsrep/base/logger.h"
 #include "wsrep/os/address.h"
@@ -462,6 +461,57 @@ void ls_handshake_pong(struct conn *c, uint64_t value)
     }
 }
 
+/* ---- removed nodes and revoked keys ---- */
+
+/* Keeps removed nodes and revoked keys out (rule 52). The replication engine decides. */
+
+static const char *judge(const struct conn *c, const struct ls_uuid *id)
+{
+    const struct ls_net_callbacks *cb = &c->net->cb;
+    struct ls_key_id chain[LS_TLS_CHAIN_MAX];
+    size_t count = ls_tcp_peer_keys(c->tcp, chain);
+
+    return cb->judge != NULL ? cb->judge(cb->ctx, id, chain, count) : NULL;
+}
+
+/* After the peer's HELLO: why it is refused, which is logged here; or NULL. */
+static const char *judge_hello(struct conn *c, const struct ls_hello *h)
+{
+    const char *why = judge(c, &h->id);
+
+    if (why != NULL) {
+        ls_net_warn(c->net, ls_conn_warn_key(c),
+                    "node '%s' at %s is refused, because it was removed or its key is revoked. "
+                    "Stop and disable it",
+                    h->name, c->addr);
+    }
+    if (why != NULL && c->endpoint != NULL) {
+        c->endpoint->pause_us = LS_NET_PAUSE_REFUSED_US;
+    }
+    return why;
+}
+
+/* The peer has refused this node for such a reason. */
+static void note_refused(struct conn *c, const char *text)
+{
+    const struct endpoint *e = c->endpoint;
+
+    if (e != NULL && ((e->sources | e->named) & ~(unsigned)SOURCE_GOSSIP) != 0 &&
+        c->net->cb.refused != NULL) {
+        c->net->cb.refused(c->net->cb.ctx, c->addr, text);
+    }
+}
+
+void ls_net_judge_again(struct ls_net *net)
+{
+    for (const struct conn *c = net->conns; c != NULL; c = c->next) {
+        if (c->state != CONN_CLOSED && c->state != CONN_CONNECTING && !c->broken &&
+            c->peer != NULL && !c->peer->member && judge(c, &c->peer->id) != NULL) {
+            ls_net_drop(net, &c->peer->id, "it was removed, or its key is revoked");
+        }
+    }
+}
+
 /* ---- HELLO in ---- */
 
 void ls_net_set_lowest_version(struct ls_net *net, uint8_t version)
@@ -652,7 +702,7 @@ static void handle_hello(struct conn *c, const uint8_t *body, size_t size)
     if (!check_hello(c, &h)) {
         return;
     }
-    const char *out_for_good = ls_judge_hello(c, &h);
+    const char *out_for_good = judge_hello(c, &h);
     if (out_for_good != NULL) {
         refuse(c, LS_REFUSED_REMOVED, out_for_good);
         return;
@@ -751,7 +801,7 @@ static void handle_refused(struct conn *c, const uint8_t *body, size_t size)
         note_old_release(c, 0);
     }
     if (code == LS_REFUSED_REMOVED) {
-        ls_judge_refused(c, text);
+        note_refused(c, text);
     }
     c->refused_for_now = code == LS_REFUSED_CONNECTED || code == LS_REFUSED_BUSY;
     c->quiet = true;

@@ -361,12 +361,6 @@ void ls_admit(struct conn *c);
 bool ls_admit_first_bytes(struct conn *c);
 void ls_admit_tick(struct ls_net *net);
 
-/* ---- judge.c: removed nodes and revoked keys ---- */
-/* After the peer's HELLO: why it is refused, which is logged here; or NULL. */
-const char *ls_judge_hello(struct conn *c, const struct ls_hello *h);
-/* The peer has refused this node for such a reason. */
-void ls_judge_refused(struct conn *c, const char *text);
-
 /* ---- allow.c: the allow list ---- */
 /* Checks a connection before any byte is exchanged. It goes on to HELLO, or is closed. */
 void ls_allow_check(struct conn *c);

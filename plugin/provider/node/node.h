@@ -40,7 +40,7 @@
  * From their first use on:
  *   ls-log-write   writes a large entry (gcomm/log/large.h)
  *   ls-log-read    reads the log for other nodes; one for batches, one for large entries
- *                  (gcomm/log/read_thread.h)
+ *                  (gcomm/log/prefetch.h)
  *   ls-settings    reads the server's variables by SQL, without patches
  *                  (mariadb/server/abi/mirror.h)
  *   ls-causal      asks the server whether causal reads have ended (client/causal.h)
