@@ -11,6 +11,7 @@
 #include "gcomm/engine/internal.h"
 #include "gcomm/engine/loop.h"
 
+#include <stdckdint.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -194,8 +195,10 @@ void engine_bulk_recv_chunk(struct ls_engine *e, const struct ls_uuid *peer,
                             uint64_t offset, const void *data, size_t len)
 {
     struct bulk_payload *p;
+    uint64_t end;
 
-    if (e->left || !ls_uuid_equal(peer, &sub->origin) || len > total || offset > total - len) {
+    if (e->left || !ls_uuid_equal(peer, &sub->origin) || ckd_add(&end, offset, len) ||
+        end > total) {
         return;
     }
     p = *payload_place(e, sub);
@@ -209,10 +212,10 @@ void engine_bulk_recv_chunk(struct ls_engine *e, const struct ls_uuid *peer,
         return;
     }
     p->touched_us = e->now_us;
-    if (offset > p->held || offset + len <= p->held) {
+    if (offset > p->held || end <= p->held) {
         return; /* a repeat of what is held, or a gap that the next attempt fills */
     }
-    if (!payload_grow(p, (size_t)(offset + len))) {
+    if (!payload_grow(p, (size_t)end)) {
         ls_warn("Out of memory for a large write-set from node %s. It is discarded and will be "
                 "sent again. Free memory on this node, or write smaller transactions",
                 LS_UUID_STR(&p->sub.origin));
@@ -222,7 +225,7 @@ void engine_bulk_recv_chunk(struct ls_engine *e, const struct ls_uuid *peer,
     size_t known = (size_t)(p->held - offset);
     memcpy(p->blob->bytes + p->held, (const uint8_t *)data + known, len - known);
     ls_hasher_add(p->hasher, p->blob->bytes + p->held, len - known);
-    p->held = offset + len;
+    p->held = end;
     if (p->held == p->total) {
         payload_complete(e, p);
     }

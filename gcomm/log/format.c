@@ -5,6 +5,7 @@
 #include "wsrep/base/cursor.h"
 #include "wsrep/base/hash.h"
 
+#include <stdckdint.h>
 #include <string.h>
 
 #define CHECKSUM_AT 16
@@ -81,18 +82,16 @@ void ls_segment_header_encode(const struct ls_segment_header *h, const void *con
 /* The key precedes the context, and counts as part of it in the header's size and checksum. */
 static bool decode_key(struct ls_reader *r, struct ls_segment_header *out)
 {
-    if (out->context_size < LS_SEGMENT_KEY_BYTES) {
+    if (ckd_sub(&out->context_size, out->context_size, LS_SEGMENT_KEY_BYTES)) {
         return false;
     }
-    out->context_size -= LS_SEGMENT_KEY_BYTES;
     out->log_key = ls_get_u64(r);
     if (out->format == LS_LOG_FORMAT_ENCRYPTED) {
         out->key_id = ls_get_u32(r);
         ls_get_bytes(r, &out->wrapped, sizeof(out->wrapped));
-        if (out->context_size < WRAPPED_BYTES || out->key_id == 0) {
+        if (ckd_sub(&out->context_size, out->context_size, WRAPPED_BYTES) || out->key_id == 0) {
             return false;
         }
-        out->context_size -= WRAPPED_BYTES;
     }
     return !r->failed && out->context_size <= LS_LOG_CONTEXT_CAP;
 }

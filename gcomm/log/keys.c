@@ -7,6 +7,7 @@
 #include "wsrep/os/file.h"
 
 #include <inttypes.h>
+#include <stdckdint.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -42,16 +43,12 @@ static const char *find(struct span s, char c)
 
 static bool parse_id(struct span s, uint32_t *id)
 {
-    uint64_t n = 0;
-
-    for (; s.at < s.end && n <= UINT32_MAX; s.at++) {
-        if (*s.at < '0' || *s.at > '9') {
+    for (*id = 0; s.at < s.end; s.at++) {
+        if (*s.at < '0' || *s.at > '9' || ckd_mul(id, *id, 10) || ckd_add(id, *id, *s.at - '0')) {
             return false;
         }
-        n = n * 10 + (uint64_t)(*s.at - '0');
     }
-    *id = (uint32_t)n;
-    return n > 0 && n <= UINT32_MAX;
+    return *id > 0;
 }
 
 static bool parse_bytes(struct span s, uint8_t out[LS_CIPHER_KEY_BYTES])

@@ -8,6 +8,7 @@
 #include "wsrep/os/file.h"
 
 #include <inttypes.h>
+#include <stdckdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -638,8 +639,9 @@ enum ls_rc ls_log_reader_read(struct ls_log_reader *r, void *out, size_t size, s
     uint64_t start = r->entry_offset + ls_log_head_bytes(r->segment.cipher != NULL);
     enum ls_rc rc = r->hasher == NULL ? begin_payload(r, err) : LS_OK;
     uint8_t plain[16 << 10];
+    uint64_t end;
 
-    if (size > r->entry.size - r->payload_read) {
+    if (ckd_add(&end, r->payload_read, size) || end > r->entry.size) {
         return report_payload(r, err);
     }
     for (size_t done = 0; rc == LS_OK && done < size;) {

@@ -7,6 +7,7 @@
 
 #include "control.pb-c.h"
 
+#include <stdckdint.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -190,6 +191,7 @@ enum ls_rc ls_chunk_decode(const struct ls_frame *f, const uint8_t *body, struct
                            struct ls_error *err)
 {
     struct ls_reader r = ls_reader_init(body, f->body_size);
+    uint64_t end;
 
     ls_get_bytes(&r, out->sub.origin.b, sizeof(out->sub.origin.b));
     out->sub.incarnation = ls_get_u64(&r);
@@ -198,8 +200,8 @@ enum ls_rc ls_chunk_decode(const struct ls_frame *f, const uint8_t *body, struct
     out->payload_hash = ls_get_u64(&r);
     out->offset = ls_get_u64(&r);
     if (r.failed || ls_reader_left(&r) != 0 || out->total == 0 ||
-        out->total > LS_FRAME_PAYLOAD_MAX || f->payload_size == 0 || out->offset > out->total ||
-        f->payload_size > out->total - out->offset) {
+        out->total > LS_FRAME_PAYLOAD_MAX || f->payload_size == 0 ||
+        ckd_add(&end, out->offset, f->payload_size) || end > out->total) {
         return ls_error_set(err, LS_E_PROTO, "a chunk of a large write-set has invalid fields");
     }
     return LS_OK;

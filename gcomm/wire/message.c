@@ -6,6 +6,7 @@
 #include "wsrep/base/cursor.h"
 #include "wsrep/base/hash.h"
 
+#include <stdckdint.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -144,12 +145,11 @@ static enum ls_rc get_entry(const struct ls_wire_decoder *d, struct ls_reader *r
     if (!carries) {
         return LS_OK;
     }
-    if (e->size > *left) {
+    if (ckd_sub(left, *left, e->size)) {
         return ls_error_set(err, LS_E_PROTO, "a log entry is longer than the message around it");
     }
     e->payload = *payload;
     *payload += e->size;
-    *left -= e->size;
     if ((d->hashed ? d->payload_hash : ls_hash64(e->payload, e->size)) != e->payload_hash) {
         return ls_error_set(err, LS_E_PROTO, "log entry %llu arrived with a corrupt payload",
                             (unsigned long long)e->index);
@@ -191,6 +191,7 @@ static enum ls_rc get_append(struct ls_wire_decoder *d, struct ls_reader *r, con
                              uint32_t payload_size, struct ls_msg *m, struct ls_error *err)
 {
     uint32_t count;
+    size_t size;
     enum ls_rc rc;
 
     m->u.append.prev = get_pos(r);
@@ -198,7 +199,7 @@ static enum ls_rc get_append(struct ls_wire_decoder *d, struct ls_reader *r, con
     m->u.append.commit = get_count(r);
     count = ls_get_u32(r);
     /* The count is believed only as far as the bytes for it are here. */
-    if (ls_reader_left(r) != (size_t)count * LS_WIRE_ENTRY_SIZE) {
+    if (ckd_mul(&size, count, LS_WIRE_ENTRY_SIZE) || size != ls_reader_left(r)) {
         return ls_error_set(err, LS_E_PROTO, "a message names %u log entries, but has %zu bytes",
                             (unsigned)count, ls_reader_left(r));
     }
