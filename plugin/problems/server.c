@@ -2,7 +2,6 @@
 #include "plugin/problems/server.h"
 
 #include "plugin/records/abilities.h"
-#include "plugin/records/needed_settings.h"
 #include "plugin/records/patching.h"
 
 #include <stdio.h>
@@ -87,11 +86,6 @@ void ls_problems_of_server(struct ls_problems *p, const struct ls_facts *f)
 {
     char *risks = ls_server_missing(f, true), *others = ls_server_missing(f, false);
 
-    if (ls_facts_has(f, "lockstep_server_needs") && !ls_facts_has(f, "lockstep_write_obstacle")) {
-        ls_problems_add(p, LS_LEVEL_WARNING, LS_PROBLEM_SERVER_MODE, f->node, "lacks a setting");
-        ls_problems_detail(p, "%s",
-                           ls_needed_setting_advice(ls_facts_text(f, "lockstep_server_needs")));
-    }
     if (risks != NULL) {
         ls_problems_add(p, LS_LEVEL_WARNING, LS_PROBLEM_SERVER_INTERNALS, f->node,
                         "runs a MariaDB build that lacks internals that Lockstep needs");

@@ -225,7 +225,7 @@ void ls_outside_tables_end(struct ls_provider *p)
     p->transfer->replaces_files = false;
     ls_outside_tables_follow(p);
     ls_outside_free(&p->transfer->outside);
-    /* The table was created after the donor's check, or the donor runs the previous release. */
+    /* The table was created after the donor's check. */
     const int error = check(p, own_method(), names);
     if (error != 0 && error != REFUSED_AS_DROPPED) {
         ls_error_log("SST failed: it lacks the files of %s", names);

@@ -12,8 +12,7 @@
 #include "wsrep/base/logger.h"
 #include "wsrep/os/clock.h"
 
-constexpr int64_t PATIENCE_US =
-    5'000'000; /* two reports take two seconds; a member of 0.7.0 never follows */
+constexpr int64_t PATIENCE_US = 5'000'000; /* two reports take two seconds */
 
 static ls_mutex lock = LS_MUTEX_STATIC; /* held while the step is changed */
 static bool is_switch_on;
