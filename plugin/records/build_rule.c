@@ -1,6 +1,8 @@
 /* See build_rule.h. */
 #include "plugin/records/build_rule.h"
 
+#include "gcomm/core/config.h"
+
 #include <string.h>
 
 const char *ls_build_origin_obstacle(const struct ls_build_origin_facts *f)
@@ -17,6 +19,9 @@ const char *ls_build_origin_obstacle(const struct ls_build_origin_facts *f)
     if (f->from_primary) {
         return "it comes from an asynchronous primary";
     }
+    if (f->has_partitions && f->format < LS_FORMAT_11) { /* 0.8.0 sees only the first partition */
+        return "its table is partitioned, and the cluster's format is below 11";
+    }
     return f->rests_on_rows ? "its result depends on each node's copy of the rows" : NULL;
 }
 
@@ -30,9 +35,6 @@ const char *ls_build_node_obstacle(const struct ls_build_node_facts *f)
     }
     if (f->renames) {
         return "it renames its table";
-    }
-    if (f->is_partitioned) {
-        return "its table is partitioned";
     }
     if (!f->is_innodb) {
         return "its table is not in InnoDB";

@@ -11,10 +11,12 @@
 struct ls_build_origin_facts {
     bool is_on;       /* ddl.build_ahead */
     int64_t min_size; /* ddl.build_min_size */
-    int64_t size;     /* of the table's file; -1: it has none of its own, and counts as large */
+    int64_t size;     /* of the table's files; -1: that is unknown, and it counts as large */
     bool under_lock_tables;
-    bool from_primary;  /* it comes from an asynchronous primary */
-    bool rests_on_rows; /* its result depends on each node's copy of the rows */
+    bool from_primary;   /* it comes from an asynchronous primary */
+    bool rests_on_rows;  /* its result depends on each node's copy of the rows */
+    bool has_partitions; /* the table, before or afterwards */
+    unsigned format;     /* of the cluster */
 };
 
 /* What every node decides by, the origin too. One that cannot build executes the whole statement
@@ -24,7 +26,7 @@ struct ls_build_node_facts {
     bool has_binlog, has_binlog_hook;
     bool is_in_sst;
     bool renames; /* the table does not exist under the statement's first name, or may not */
-    bool is_partitioned, is_innodb;
+    bool is_innodb;
     const char *db;
 };
 

@@ -181,6 +181,7 @@ enum ls_pending_error {
 #define LS_VTABLE_HEAD 2 /* words before the first function: an offset, and the type */
 /* Distances in a handler's table, from the functions of symbols.h. From before_extra: */
 #define LS_TO_EXTRA 2
+#define LS_TO_VERSION 4
 /* From read_range: */
 #define LS_RANGE_TO_INDEX_FIND (-14)
 #define LS_RANGE_TO_INDEX_READ (-13)

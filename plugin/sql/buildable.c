@@ -19,13 +19,21 @@ static bool calls_rand(struct ls_lexer at)
     return false;
 }
 
+/* PARTITION BY is a statement's last clause, and makes it an ordinary copy. Any other clause with
+ * that word takes the server's own way for partitions, which cannot be built ahead
+ * (docs/internals/ddl.md). */
+static bool works_on_single_partitions(struct ls_lexer at)
+{
+    return ls_lexer_seek(&at, "PARTITION") && !ls_lexer_is(&at, "PARTITION BY");
+}
+
 static const char *obstacle_of_alter(const struct ls_statement *s)
 {
     if (s->ignores) {
         return "it is an ALTER IGNORE TABLE";
     }
-    if (has(s->body, "PARTITION")) {
-        return "it works on partitions";
+    if (works_on_single_partitions(s->body)) {
+        return "it works on single partitions";
     }
     return has(s->body, "ORDER BY") || calls_rand(s->body)
                ? "its result depends on the order of the rows"
@@ -37,7 +45,11 @@ struct ls_buildable ls_buildable_of(const struct ls_sql_text *text)
     const struct ls_statement s = ls_statement_parse(text);
 
     if (s.verb == LS_VERB_ALTER && s.target == LS_ON_TABLE) {
-        return (struct ls_buildable){true, obstacle_of_alter(&s), 2, has(s.body, "VERSIONING")};
+        return (struct ls_buildable){.is_of_kind = true,
+                                     .obstacle = obstacle_of_alter(&s),
+                                     .own_keys = 2,
+                                     .locks_table = has(s.body, "VERSIONING|BY SYSTEM_TIME"),
+                                     .partitions = has(s.body, "PARTITION BY")};
     }
     if (s.verb == LS_VERB_OPTIMIZE) {
         return (struct ls_buildable){

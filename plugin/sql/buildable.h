@@ -12,6 +12,7 @@ struct ls_buildable {
      * keys lack the parents, so the table must not be copied. */
     unsigned own_keys;
     bool locks_table; /* a row that is written meanwhile would get other values than at its end */
+    bool partitions;  /* it has PARTITION BY */
 };
 
 struct ls_buildable ls_buildable_of(const struct ls_sql_text *text);

@@ -18,7 +18,13 @@ AHEAD_ROWS=40000
 # shellcheck disable=SC2034
 BY_COPY="ALGORITHM=COPY"
 ahead_column() { sql 1 "ALTER TABLE t.m ADD v DOUBLE AS (ATAN(n)) VIRTUAL INVISIBLE"; }
-ahead_table() { rows_table m "$AHEAD_ROWS" && ahead_column && keys_table 1 t.k; }
+# With AHEAD_PARTITIONED set, the table has these partitions. The first and the last stay empty, so none of them stands for all.
+PARTITIONS="PARTITION BY RANGE (id) SUBPARTITION BY HASH (id) SUBPARTITIONS 2 (PARTITION below VALUES LESS THAN (-100),
+    PARTITION low VALUES LESS THAN (20000), PARTITION high VALUES LESS THAN (900000), PARTITION above VALUES LESS THAN (1000000))"
+ahead_table() {
+    rows_table m "$AHEAD_ROWS" && { [ -z "${AHEAD_PARTITIONED:-}" ] || sql 1 "ALTER TABLE t.m $PARTITIONS"; } && ahead_column && keys_table 1 t.k
+}
+is_online_copy() { [[ $(sql 1 "SELECT VERSION()") != 10.* ]]; }
 slow() { local i && for i; do touch "$(node_dir "$i")/data/../slow"; done; }
 fast() { rm -f "$LS_WORK"/n*/data/../slow; }
 

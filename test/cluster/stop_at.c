@@ -1,12 +1,14 @@
 /* Loaded before a server: stops it in the middle of a statement. Files of the database d and the
  * log of unfinished statements that the server keeps are changed in steps; while there is a file
  * stop_at in the data directory, the process stops (SIGSTOP) before the step whose number is in it.
- * With the number 0 the steps are counted only: the file stop_at.seen names them. */
+ * With the number 0 the steps are counted only: the file stop_at.seen names them. In place of a
+ * number, a pattern of fnmatch() can select the step by such a name. */
 #define _GNU_SOURCE
 #include "fd_path.h"
 
 #include <dlfcn.h>
 #include <fcntl.h>
+#include <fnmatch.h>
 #include <signal.h>
 #include <stdarg.h>
 #include <stdio.h>
@@ -20,7 +22,7 @@ static int steps; /* of one process: what is counted runs in one thread */
 
 static void step(const char *what, const char *path)
 {
-    char wanted[16] = "";
+    char wanted[128] = "", name[PATH_MAX + 16];
     FILE *f;
 
     if (strstr(path, "/d/") == NULL && strstr(path, "ddl_recovery") == NULL) {
@@ -39,7 +41,8 @@ static void step(const char *what, const char *path)
         fprintf(f, "%d %s %s\n", steps, what, path);
         fclose(f);
     }
-    if (read != NULL && atoi(wanted) == steps) {
+    snprintf(name, sizeof(name), "%s %s\n", what, path);
+    if (read != NULL && (atoi(wanted) == steps || fnmatch(wanted, name, 0) == 0)) {
         raise(SIGSTOP); /* with kill() the main thread takes it, and this one goes on meanwhile */
     }
 }

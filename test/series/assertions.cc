@@ -156,6 +156,7 @@ INLINE void check_slots()
 {
     IS(LS_VTABLE_HEAD, (sizeof(ptrdiff_t) + sizeof(std::type_info *)) / sizeof(void *));
     IS(LS_TO_EXTRA, DISTANCE(check_if_updates_are_ignored, extra));
+    IS(LS_TO_VERSION, DISTANCE(check_if_updates_are_ignored, table_version));
     IS(LS_RANGE_TO_INDEX_READ, DISTANCE(read_range_first, index_read_idx_map));
     IS(LS_RANGE_TO_PREVIOUS, DISTANCE(read_range_first, index_prev));
     IS(LS_TO_NEXT, DISTANCE(read_first_row, rnd_next));

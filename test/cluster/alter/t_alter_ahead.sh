@@ -70,9 +70,10 @@ expect "random values are not built ahead" plans fenced False t.m "ADD u UUID DE
 expect "nor is RAND(), however it is written" plans fenced False t.m "ADD r DOUBLE AS (\`rand\`()), $widen" --method=fenced
 must sql 1 "CREATE TABLE t.parts (id INT PRIMARY KEY, n INT) PARTITION BY HASH (id) PARTITIONS 2;
     CREATE TABLE t.\`a-b\` (id INT PRIMARY KEY, n INT) STATS_AUTO_RECALC=0; INSERT INTO t.\`a-b\` SELECT seq, 0 FROM t.seq_1_to_9000"
-expect "nor are partitions" plans online False t.parts "ADD INDEX (n)"
+expect "partitions are built ahead" plans online True t.parts "ADD INDEX (n)"
+expect "  but their copy is never online" ctl_exits 4 1 alter t.parts "$widen" --method=online
 must option ddl.build_min_size=1G
-expect "nor a small table" plans online False t.a-b "ADD INDEX (n)"
+expect "a small table is not" plans online False t.a-b "ADD INDEX (n)"
 must option ddl.build_min_size=200K
 expect "  by its file, whatever its statistics say" plans online True t.a-b "ADD INDEX (n)"
 must option "ddl.build_min_size=0;ddl.build_ahead=no"

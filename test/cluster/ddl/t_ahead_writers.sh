@@ -11,7 +11,6 @@ must keys_table 1 t.k
 must model_start "$AHEAD_ROWS"
 must ahead_column
 log_mark 1 2 3
-is_online_copy() { [[ $(sql 1 "SELECT VERSION()") != 10.* ]]; }
 
 slow 1 2 3
 must ahead_launch 1 "CREATE INDEX v ON t.m (v)"

@@ -43,7 +43,8 @@ static int64_t size_of(struct ls_alter_run *r, const struct ls_alter_table *t)
 {
     json_auto_t *rows = ls_ctl_rows(
         r->node,
-        "SELECT FILE_SIZE FROM information_schema.INNODB_SYS_TABLESPACES WHERE BINARY NAME = "
+        "SELECT SUM(FILE_SIZE) AS FILE_SIZE FROM information_schema.INNODB_SYS_TABLESPACES "
+        "WHERE BINARY SUBSTRING_INDEX(NAME, '#', 1) = "
         "CONCAT(BINARY CONVERT('%s' USING filename), '/', BINARY CONVERT('%s' USING filename))",
         r->db, r->table);
     const int64_t size = ls_ctl_json_number(json_array_get(rows, 0), "FILE_SIZE", t->bytes);
@@ -56,7 +57,11 @@ static bool origin_allows(struct ls_alter_run *r, const struct ls_alter_table *t
 {
     LS_AUTO char *is_on = option_of(r->node, "ddl.build_ahead");
     LS_AUTO char *min_size = option_of(r->node, "ddl.build_min_size");
-    struct ls_build_origin_facts facts = {.size = size_of(r, t), .rests_on_rows = rests_on_rows};
+    struct ls_build_origin_facts facts = {
+        .size = size_of(r, t),
+        .rests_on_rows = rests_on_rows,
+        .has_partitions = r->change.partitions || has(t->definition, "PARTITION BY"),
+        .format = (unsigned)ls_ctl_status_number(r->node, "lockstep_format", 0)};
 
     return ls_option_parse_bool(is_on, &facts.is_on) &&
            ls_option_parse_size(min_size, &facts.min_size) &&
@@ -79,7 +84,6 @@ static bool node_allows(const struct ls_alter_run *r, const struct ls_ctl_node *
                .has_binlog = strcmp(ls_ctl_variable(n, "log_bin"), "ON") == 0,
                .has_binlog_hook = has_guarantee(n, "binlog"),
                .is_in_sst = n == r->node && !ls_ctl_is_synced(n),
-               .is_partitioned = has(t->definition, "PARTITION BY"),
                .is_innodb = strcmp(t->engine, "InnoDB") == 0,
                .db = r->db}) == NULL;
 }
@@ -114,7 +118,8 @@ static bool fills_unequally(const struct ls_alter_run *r, const struct ls_alter_
             (strcmp(clock, "YES") == 0 || strcmp(clock, "REPLICATION") == 0));
 }
 
-/* The server checks a new foreign key only in a copy, and a copy locks all parents. */
+/* The server checks a new foreign key only in a copy, and a copy locks all parents. The
+ * provider keeps writers out of a partitioned table that is copied. */
 bool ls_alter_ahead_plan(struct ls_alter_run *r, struct ls_alter_plan *p)
 {
     struct ls_alter_ahead *a = &p->ahead;
@@ -125,6 +130,7 @@ bool ls_alter_ahead_plan(struct ls_alter_run *r, struct ls_alter_plan *p)
     }
     a->in_place = a->in_place && !has_parents;
     has_parents = has_parents || has(p->original.definition, "FOREIGN KEY");
+    a->copies_online = a->copies_online && !has(p->original.definition, "PARTITION BY");
     if (a->in_place ? p->without_lock : a->copies_online && !has_parents) {
         a->method = LS_ALTER_BY_ONLINE;
         return true;

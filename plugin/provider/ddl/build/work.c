@@ -31,8 +31,6 @@ const char *ls_build_work_obstacle(struct ls_provider *p, wsrep_buf_t note)
         .is_in_sst = atomic_load(&p->state.phase) < LS_PHASE_JOINED ||
                      (atomic_load(&p->state.donations) > 0 && !ls_backup_lock_is_needed()),
         .renames = !exists,
-        .is_partitioned = exists && ls_definitions_file_size(p->server.data_dir, name.db,
-                                                             name.table, ".par") >= 0,
         .is_innodb = !d.has_own_rows,
         .db = name.db});
 }

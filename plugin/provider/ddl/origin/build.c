@@ -37,8 +37,11 @@ static thread_local struct {
 
 static const char *obstacle(struct ls_provider *p, const struct ls_local_toi *t)
 {
+    const struct ls_innodb_files files = ls_definitions_innodb_files(p->server.data_dir, own.name.db, own.name.table);
     struct ls_build_origin_facts facts = {
-        .size = ls_definitions_file_size(p->server.data_dir, own.name.db, own.name.table, ".ibd"),
+        .size = files.size,
+        .has_partitions = files.is_partitioned || own.kind.partitions,
+        .format = ls_node_format(p),
         .under_lock_tables = t->facts.under_lock_tables,
         .from_primary = ls_statement_session_follows_primary(),
         .rests_on_rows = t->facts.may_become_unsafe && t->rests_on_rows};

@@ -159,7 +159,7 @@ static int extra(void *handler, int what)
 static bool alter_in_place(void *handler, void *table, void *change)
 {
     ls_slot_note(LS_SLOT_ALTER_IN_PLACE);
-    return ls_table_build_alter(handler, table, change);
+    return ls_table_build_alter(ls_usual.alter, handler, table, change);
 }
 
 /* ---- rows that are read ---- */
@@ -274,6 +274,18 @@ static void reserve_in_partitions(void *handler, uint64_t offset, uint64_t step,
     ls_id_steps_reserve_in_partitions(handler, offset, step, wanted, first_id, reserved);
 }
 
+static bool alter_partitions_in_place(void *handler, void *table, void *change)
+{
+    ls_slot_note(LS_SLOT_PARTITIONS_ALTER_IN_PLACE);
+    return ls_table_build_alter(ls_usual.alter_partitions, handler, table, change);
+}
+
+static uint64_t version_of_partitions(const void *handler)
+{
+    ls_slot_note(LS_SLOT_PARTITIONS_VERSION);
+    return ls_table_build_version_of_partitions(handler);
+}
+
 /* ---- installation ---- */
 
 /* The slots of four exported functions that InnoDB's handler inherits. All others lie at known
@@ -344,11 +356,17 @@ static bool wrap_partitions(const struct anchors *at)
 {
     ls_slot_function **scans = ls_handler_partition_slot(at->scans, ls_symbols.after_scans);
 
-    return scans == NULL ||
-           (WRAP(scans + LS_TO_NEXT, next_of_partitions, next_of_partitions) &&
-            WRAP(scans + (at->writes - at->scans) + LS_TO_SCAN_INIT, init_partitions,
-                 init_partitions) &&
-            WRAP(scans + LS_TO_RESERVE_IDS, reserve_in_partitions, reserve_in_partitions));
+    if (scans == NULL) {
+        return true;
+    }
+    ls_slot_function **early = scans + (at->early - at->scans),
+                     **writes = scans + (at->writes - at->scans);
+
+    return WRAP(scans + LS_TO_NEXT, next_of_partitions, next_of_partitions) &&
+           WRAP(writes + LS_TO_SCAN_INIT, init_partitions, init_partitions) &&
+           WRAP(scans + LS_TO_RESERVE_IDS, reserve_in_partitions, reserve_in_partitions) &&
+           WRAP(early + LS_TO_VERSION, version_of_partitions, version_of_partitions) &&
+           WRAP(writes + LS_TO_ALTER, alter_partitions, alter_partitions_in_place);
 }
 
 /* No exported function stands beside some of the slots, so only the series says where they are. */

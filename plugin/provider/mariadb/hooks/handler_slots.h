@@ -8,10 +8,11 @@
 #include <stdint.h>
 
 typedef int ls_handler_step(void *handler, uint8_t *row);
+typedef bool ls_handler_alter(void *handler, void *table, void *change);
 typedef void ls_handler_reserve(void *handler, uint64_t offset, uint64_t step, uint64_t wanted,
                                 uint64_t *first, uint64_t *reserved);
 
-/* The functions of InnoDB's handler, and three of a partitioned table's. handler.c sets them. */
+/* The functions of InnoDB's handler, and five of a partitioned table's. handler.c sets them. */
 extern struct ls_usual_handler {
     int (*write)(void *handler, const uint8_t *row);
     int (*update)(void *handler, const uint8_t *before, const uint8_t *after);
@@ -20,7 +21,8 @@ extern struct ls_usual_handler {
     int (*lock)(void *handler, void *connection, int type);
     int (*begin_statement)(void *handler, void *connection, int type);
     int (*extra)(void *handler, int what);
-    bool (*alter)(void *handler, void *table, void *change);
+    ls_handler_alter *alter, *alter_partitions;
+    uint64_t (*version_of_partitions)(const void *handler);
     int (*init_scan)(void *handler, bool scans);
     int (*init_partitions)(void *handler, bool scans);
     int (*init_index)(void *handler, unsigned index, bool sorted);

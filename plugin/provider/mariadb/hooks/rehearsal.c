@@ -69,6 +69,8 @@ static const struct step of_other_engine[] = {
 static const struct step of_partitions[] = {
     STEP("CREATE TABLE d.p" COLUMNS " ENGINE = InnoDB PARTITION BY HASH (id) PARTITIONS 2"),
     STEP("INSERT INTO d.p (k) VALUES (1)", LS_SLOT_LOCK, LS_SLOT_WRITE),
+    STEP("ALTER TABLE d.p ADD KEY (k, v)", LS_SLOT_PARTITIONS_ALTER_IN_PLACE,
+         LS_SLOT_PARTITIONS_VERSION),
     STEP("ALTER TABLE d.p FORCE, ALGORITHM = COPY", LS_SLOT_PARTITIONS_SCAN_INIT),
 };
 

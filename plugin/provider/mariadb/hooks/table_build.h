@@ -3,6 +3,8 @@
 #ifndef LS_PROVIDER_MARIADB_HOOKS_TABLE_BUILD_H
 #define LS_PROVIDER_MARIADB_HOOKS_TABLE_BUILD_H
 
+#include "plugin/provider/mariadb/hooks/handler_slots.h"
+
 #include <stdint.h>
 
 enum ls_build_way {
@@ -31,9 +33,11 @@ struct ls_table_build_calls {
 bool ls_hook_table_build(void);
 bool ls_table_build_is_hooked(void);
 
-/* For handler.c. The first two call InnoDB's inplace_alter_table() and extra(). */
-bool ls_table_build_alter(void *handler, void *table, void *change);
+/* For handler.c. The first two call that inplace_alter_table(), and InnoDB's extra(). */
+bool ls_table_build_alter(ls_handler_alter *usual, void *handler, void *table, void *change);
 int ls_table_build_extra(void *handler, int what);
+/* Returns the number that the server's DDL log keeps for a change of a partitioned table. */
+uint64_t ls_table_build_version_of_partitions(const void *handler);
 /* Counts a row that is about to change. False: it is one of a copy, which must fail. */
 bool ls_table_build_admits_row(const void *handler);
 

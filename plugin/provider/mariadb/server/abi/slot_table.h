@@ -67,6 +67,8 @@
     X(PARTITIONS_SCAN_INIT, "ha_partition::rnd_init")                                              \
     X(PARTITIONS_SCAN_NEXT, "ha_partition::rnd_next")                                              \
     X(PARTITIONS_RESERVE_IDS, "ha_partition::get_auto_increment")                                  \
+    X(PARTITIONS_ALTER_IN_PLACE, "ha_partition::inplace_alter_table")                              \
+    X(PARTITIONS_VERSION, "ha_partition::table_version")                                           \
     X(OTHER_WRITE, "handler::write_row")                                                           \
     X(OTHER_UPDATE, "handler::update_row")                                                         \
     X(OTHER_DELETE, "handler::delete_row")                                                         \

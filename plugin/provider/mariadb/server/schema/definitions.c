@@ -4,6 +4,7 @@
 #include "plugin/provider/mariadb/formats/frm.h"
 #include "plugin/provider/mariadb/server/schema/frm_file.h"
 
+#include "wsrep/base/cursor.h"
 #include "wsrep/base/hash.h"
 #include "wsrep/os/file.h"
 #include "wsrep/os/tree.h"
@@ -40,12 +41,61 @@ static bool path_of(const char *data_dir, const char *schema, const char *table,
            snprintf(path, PATH_MAX, "%s/%s/%s%s", data_dir, folder, file, extension) < PATH_MAX;
 }
 
-int64_t ls_definitions_file_size(const char *data_dir, const char *schema, const char *table,
-                                 const char *extension)
-{
-    char path[PATH_MAX];
+struct partition_files {
+    const char *prefix;
+    uint32_t count;
+    uint64_t size;
+};
 
-    return path_of(data_dir, schema, table, extension, path) ? ls_tree_file_size(path) : -1;
+static bool add_partition(void *ctx, const struct ls_tree_entry *e)
+{
+    struct partition_files *found = ctx;
+    const char *extension = strrchr(e->name, '.');
+
+    if (strncmp(e->name, found->prefix, strlen(found->prefix)) == 0 && extension != NULL &&
+        strcmp(extension, ".ibd") == 0) {
+        found->count++;
+        found->size += e->size;
+    }
+    return false;
+}
+
+/* Returns how many partitions or subpartitions a .par file lists, or 0. */
+static uint32_t count_partitions(const char *path)
+{
+    char *bytes = NULL;
+    size_t size = 0;
+
+    if (ls_file_read_small(path, FILE_MAX, &bytes, &size, NULL) != LS_OK) {
+        return 0;
+    }
+    struct ls_reader r = ls_reader_init(bytes, size);
+    (void)ls_get_u64(&r); /* its length and checksum */
+    const uint32_t count = ls_get_u32(&r);
+    free(bytes);
+    return count;
+}
+
+struct ls_innodb_files ls_definitions_innodb_files(const char *data_dir, const char *schema,
+                                                   const char *table)
+{
+    char list[PATH_MAX], path[PATH_MAX];
+    const bool is_partitioned =
+        path_of(data_dir, schema, table, ".par", list) && ls_tree_file_size(list) >= 0;
+
+    if (!path_of(data_dir, schema, table, is_partitioned ? "#P#" : ".ibd", path)) {
+        return (struct ls_innodb_files){is_partitioned, -1};
+    }
+    if (!is_partitioned) {
+        return (struct ls_innodb_files){false, ls_tree_file_size(path)};
+    }
+    char *slash = strrchr(path, '/');
+    struct partition_files found = {.prefix = slash + 1};
+
+    *slash = '\0';
+    ls_tree_walk(path, 0, add_partition, &found);
+    return (struct ls_innodb_files){
+        true, found.count >= count_partitions(list) ? (int64_t)found.size : -1};
 }
 
 /* Adds the file to *hash. Returns whether it exists. */

@@ -22,10 +22,15 @@ struct ls_definitions {
 
 void ls_definitions_read(const char *data_dir, const void *note, size_t size,
                          struct ls_definitions *out);
-/* Returns the size of the table's file with this extension; -1 if it has none, or that is unknown.
- */
-int64_t ls_definitions_file_size(const char *data_dir, const char *schema, const char *table,
-                                 const char *extension);
+
+struct ls_innodb_files {
+    bool is_partitioned;
+    int64_t size; /* of all partitions; -1 if any has no file of its own in the data directory */
+};
+
+struct ls_innodb_files ls_definitions_innodb_files(const char *data_dir, const char *schema,
+                                                   const char *table);
+
 /* Checks that the server could open some more files, and make them in the tables' databases and
  * in `schema`, unless that is empty. */
 enum ls_rc ls_definitions_can_change(const char *data_dir, const void *note, size_t size,
