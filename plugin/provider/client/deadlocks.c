@@ -2,7 +2,7 @@
 #include "plugin/provider/client/deadlocks.h"
 
 #include "plugin/provider/client/context.h"
-#include "plugin/provider/ddl/build/innodb_waits.h"
+#include "plugin/provider/ddl/build/guard.h"
 #include "plugin/provider/mariadb/formats/frm.h"
 #include "plugin/provider/mariadb/server/abi/server.h"
 #include "plugin/provider/mariadb/server/locks/lock_holders.h"
@@ -245,7 +245,7 @@ static void check(struct ls_provider *p, int64_t seqno, int64_t waited_us)
     }
     free(s.exclusive);
     ls_own_connection_detach(&c);
-    ls_build_innodb_waits_check(p, seqno);
+    ls_build_guard_yield_to_waiter(p, seqno);
 }
 
 static void *run(void *arg)

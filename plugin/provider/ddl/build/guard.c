@@ -9,6 +9,7 @@
 #include "plugin/provider/mariadb/server/abi/server.h"
 #include "plugin/provider/mariadb/server/session/client_socket.h"
 #include "plugin/provider/mariadb/server/session/isolation.h"
+#include "plugin/provider/mariadb/server/sql/local_sql.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/state.h"
 #include "plugin/provider/order/trx.h"
@@ -237,4 +238,59 @@ void ls_build_guard_yield_to_statement(struct ls_provider *p, wsrep_buf_t note, 
     ls_mutex_unlock(&p->lock);
     ls_build_relatives_free(&relatives);
     ls_builds_interrupt(p);
+}
+
+/* ---- locks that no name shows ---- */
+
+#define WAITS_QUERY                                                                                \
+    "SELECT waiter.trx_mysql_thread_id, holder.trx_mysql_thread_id "                               \
+    "FROM information_schema.INNODB_LOCK_WAITS "                                                   \
+    "JOIN information_schema.INNODB_TRX waiter ON waiter.trx_id = requesting_trx_id "              \
+    "JOIN information_schema.INNODB_TRX holder ON holder.trx_id = blocking_trx_id"
+
+struct waiter {
+    struct ls_provider *provider;
+    int64_t seqno;
+};
+
+static unsigned long id_of(const char *text)
+{
+    return text != NULL ? strtoul(text, NULL, 10) : 0;
+}
+
+static void note_wait(void *ctx, const struct ls_own_row *row)
+{
+    const struct waiter *s = ctx;
+    struct ls_provider *p = s->provider;
+
+    if (!ls_running_is_on(&p->running, s->seqno, id_of(row->values[0]))) {
+        return;
+    }
+    ls_mutex_lock(&p->lock);
+    for (struct ls_build *b = p->apply->builds->first; b != NULL; b = b->next) {
+        if (b->connection != NULL && b->connection_id == id_of(row->values[1])) {
+            ls_builds_drop(p, b, "a statement on a related table has needed one of its locks");
+        }
+    }
+    ls_mutex_unlock(&p->lock);
+}
+
+static bool has_worker(struct ls_provider *p)
+{
+    bool found = false;
+
+    ls_mutex_lock(&p->lock);
+    for (const struct ls_build *b = p->apply->builds->first; b != NULL; b = b->next) {
+        found |= b->connection != NULL;
+    }
+    ls_mutex_unlock(&p->lock);
+    return found;
+}
+
+void ls_build_guard_yield_to_waiter(struct ls_provider *p, int64_t seqno)
+{
+    if (has_worker(p)) {
+        (void)ls_local_sql_ask(WAITS_QUERY, LS_HURRIED, note_wait, &(struct waiter){p, seqno});
+        ls_builds_interrupt(p);
+    }
 }

@@ -24,5 +24,10 @@ bool ls_build_guard_await(struct ls_provider *p, const wsrep_key_t *keys, size_t
 /* Before ordered rows are applied, and before a statement other than a build's own is executed. */
 void ls_build_guard_yield_to_rows(struct ls_provider *p, wsrep_buf_t events);
 void ls_build_guard_yield_to_statement(struct ls_provider *p, wsrep_buf_t note, wsrep_buf_t events);
+/* Drops a build whose InnoDB locks hold up this seqno. No name in a statement need show that: DDL
+ * locks all children of its table, and a copy its table's parents. InnoDB aborts no such holder.
+ * Call it while the seqno runs for long, at intervals of over 100 ms: InnoDB renews its list of
+ * waits only after such a pause. */
+void ls_build_guard_yield_to_waiter(struct ls_provider *p, int64_t seqno);
 
 #endif

@@ -2,18 +2,20 @@
 #include "plugin/provider/ddl/origin/build.h"
 
 #include "plugin/provider/ddl/build/holders.h"
-#include "plugin/provider/ddl/build/parents.h"
 #include "plugin/provider/ddl/build/work.h"
 #include "plugin/provider/mariadb/formats/rewrite.h"
 #include "plugin/provider/mariadb/formats/summary.h"
 #include "plugin/provider/mariadb/hooks/exempt.h"
 #include "plugin/provider/mariadb/server/abi/server.h"
+#include "plugin/provider/mariadb/server/checks/refuse.h"
 #include "plugin/provider/mariadb/server/locks/backup_lock.h"
 #include "plugin/provider/mariadb/server/session/isolation.h"
 #include "plugin/provider/mariadb/server/session/session.h"
 #include "plugin/provider/mariadb/server/session/statement_session.h"
+#include "plugin/provider/mariadb/server/sql/local_sql.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/records/build_rule.h"
+#include "plugin/records/note.h"
 #include "plugin/sql/buildable.h"
 
 #include "wsrep/base/alloc.h"
@@ -37,7 +39,8 @@ static thread_local struct {
 
 static const char *obstacle(struct ls_provider *p, const struct ls_local_toi *t)
 {
-    const struct ls_innodb_files files = ls_definitions_innodb_files(p->server.data_dir, own.name.db, own.name.table);
+    const struct ls_innodb_files files =
+        ls_definitions_innodb_files(p->server.data_dir, own.name.db, own.name.table);
     struct ls_build_origin_facts facts = {
         .size = files.size,
         .has_partitions = files.is_partitioned || own.kind.partitions,
@@ -115,6 +118,78 @@ static void free_statement(struct ls_origin_build_statement *s)
     *s = (struct ls_origin_build_statement){};
 }
 
+/* ---- its parents ---- */
+
+/* InnoDB's list of foreign keys needs no lock on a table. Its names are those of files, so a table
+ * with other characters than letters and digits matches none, and counts as a parent. */
+#define FOREIGN_KEYS_QUERY "SELECT FOR_NAME, REF_NAME FROM information_schema.INNODB_SYS_FOREIGN"
+
+struct relative {
+    struct ls_table_name name;
+    bool is_parent, is_child;
+};
+
+struct family {
+    const struct ls_table_name *table;
+    struct relative *at;
+    size_t count;
+    bool has_parent, is_own_parent;
+};
+
+static bool is_path_of(const char *path, const struct ls_table_name *name)
+{
+    const size_t len = strlen(name->db);
+
+    return path != NULL && strncmp(path, name->db, len) == 0 && path[len] == '/' &&
+           strcmp(path + len + 1, name->table) == 0;
+}
+
+/* Each foreign key of a child explains one key. A further key with that name is a new parent. */
+static void note_foreign_key(void *ctx, const struct ls_own_row *row)
+{
+    struct family *f = ctx;
+    const char *child = row->values[0], *parent = row->values[1];
+    bool explains = is_path_of(parent, f->table);
+
+    f->has_parent |= is_path_of(child, f->table);
+    f->is_own_parent |= is_path_of(child, f->table) && is_path_of(parent, f->table);
+    for (struct relative *r = f->at; r < f->at + f->count; r++) {
+        r->is_parent |= is_path_of(child, f->table) && is_path_of(parent, &r->name);
+        if (explains && !r->is_child && is_path_of(child, &r->name)) {
+            r->is_child = true;
+            explains = false;
+        }
+    }
+}
+
+/* The server names both parents and children among the keys of an ALTER TABLE, but a copy needs to
+ * stop only the writers of the parents. Returns a note for free(), with those keys that are not
+ * known to name only a child of the table. *only_others is set if the table is certain to have
+ * parents, and not to be one of them. */
+static void *note_of_parents(const struct ls_table_name *table, const wsrep_key_t *keys,
+                             size_t count, size_t *size, bool *only_others)
+{
+    struct family f = {.table = table, .at = ls_alloc_array(count, sizeof(*f.at)), .count = count};
+    wsrep_key_t *kept = ls_alloc_array(count, sizeof(*kept));
+    size_t kept_count = 0;
+
+    for (size_t i = 0; i < count; i++) {
+        (void)ls_refuse_name_of(&keys[i], &f.at[i].name);
+    }
+    const bool is_read =
+        ls_local_sql_ask(FOREIGN_KEYS_QUERY, LS_HURRIED, note_foreign_key, &f) == 0;
+    for (size_t i = 0; i < count; i++) {
+        if (!is_read || f.at[i].is_parent || !f.at[i].is_child) {
+            kept[kept_count++] = keys[i];
+        }
+    }
+    *only_others = is_read && f.has_parent && !f.is_own_parent;
+    void *note = ls_note_make(kept, kept_count, LS_REPEAT_IF_UNCHANGED, size);
+    free(kept);
+    free(f.at);
+    return note;
+}
+
 /* ---- inside the statement ---- */
 
 static void count_own_name(void *count, const char *db, const char *table)
@@ -138,7 +213,7 @@ static struct ls_build *add_build(struct ls_provider *p, enum ls_build_way way, 
     const struct ls_origin_build_statement *s = &own.statement;
     size_t size = 0;
     void *note = way == LS_BUILD_COPY && s->key_count > own.kind.own_keys
-                     ? ls_build_parents_note(&own.name, s->keys, s->key_count, &size, only_others)
+                     ? note_of_parents(&own.name, s->keys, s->key_count, &size, only_others)
                      : NULL;
     struct ls_build *b = ls_builds_use(p, s->first, &p->cluster.self,
                                        note != NULL ? (wsrep_buf_t){note, size} : s->note);
