@@ -21,6 +21,7 @@
 #include "plugin/server/constants.h"
 
 #include "wsrep/base/alloc.h"
+#include "wsrep/base/assert.h"
 #include "wsrep/base/logger.h"
 #include "wsrep/base/text.h"
 #include "wsrep/os/clock.h"
@@ -151,6 +152,7 @@ static bool finish(bool built)
 
     ls_build_work_end(job->provider, job->build);
     if (second != 0) {
+        LS_ASSERT(!atomic_load(&job->build->dropped)); /* no thread kills a last step */
         *ls_session_replicates() = 1;
         take_turn(second);
     }
@@ -288,6 +290,7 @@ static bool hand_over(struct ls_provider *p, struct ls_build *b, const struct ls
     fresh->call.handle = &no_order;
     fresh->call.data.ptr = memcpy(fresh + 1, call->data.ptr, call->data.len);
     ls_mutex_lock(&p->lock);
+    LS_ASSERT(b->users > 0);
     b->job = fresh;
     b->part = LS_PART_QUEUED;
     ls_mutex_unlock(&p->lock);

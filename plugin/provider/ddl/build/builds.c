@@ -9,6 +9,7 @@
 #include "plugin/records/note.h"
 
 #include "wsrep/base/alloc.h"
+#include "wsrep/base/assert.h"
 #include "wsrep/base/logger.h"
 #include "wsrep/base/text.h"
 #include "wsrep/os/clock.h"
@@ -118,6 +119,7 @@ struct ls_build *ls_builds_use(struct ls_provider *p, int64_t seqno, const struc
 void ls_builds_release(struct ls_provider *p, struct ls_build *b)
 {
     ls_mutex_lock(&p->lock);
+    LS_ASSERT(b->users > 0);
     b->users--;
     ls_cond_broadcast(&p->changed);
     ls_mutex_unlock(&p->lock);
@@ -403,6 +405,7 @@ void ls_builds_tick(struct ls_provider *p)
     atomic_store(&p->alter.is_in_place, in_place);
     for (struct ls_build **at = &all->first; *at != NULL;) {
         if ((*at)->users == 0 && ls_builds_is_over(p, *at)) {
+            LS_ASSERT((*at)->job == NULL); /* its applier or its builder would be a user */
             remove_at(all, at);
         } else {
             at = &(*at)->next;

@@ -19,6 +19,7 @@
 #include "plugin/sql/buildable.h"
 
 #include "wsrep/base/alloc.h"
+#include "wsrep/base/assert.h"
 #include "wsrep/base/logger.h"
 #include "wsrep/os/clock.h"
 
@@ -255,6 +256,7 @@ static _Atomic uint64_t *begin(enum ls_build_way way)
 /* The report precedes the word, so that the other nodes know the locks when they begin. */
 static void leave(bool stops_writers)
 {
+    LS_ASSERT(own.build != NULL && own.phase == ORDERED);
     ls_isolation_explain(&own.build->dropped, &own.build->reason_code, own.build->reason);
     ls_build_work_leave(own.provider, own.build, stops_writers);
     own.phase = LEAVING;
@@ -317,6 +319,7 @@ static bool await_ready(struct ls_provider *p, struct ls_build *b, struct last_s
 
 static bool return_to_order(void)
 {
+    LS_ASSERT(own.build != NULL && own.phase == ORDERED);
     *ls_session_replicates() = 1;
     own.phase = RETURNING;
     const bool has_returned = ls_isolation_enter(own.name.db);

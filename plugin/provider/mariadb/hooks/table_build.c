@@ -13,6 +13,8 @@
 #include "plugin/provider/mariadb/server/session/session.h"
 #include "plugin/server/constants.h"
 
+#include "wsrep/base/assert.h"
+
 #include <stdatomic.h>
 
 static atomic_bool hooked;
@@ -53,6 +55,7 @@ static void begin(enum ls_build_way way)
 
 static void leave(void)
 {
+    LS_ASSERT(own.phase == BEGUN);
     own.phase = WORKING;
     own.is_online = !has_lock(LS_MDL_SHARED_NO_WRITE);
     own.calls->leave(!own.is_online);
@@ -63,6 +66,7 @@ static bool finish(bool built)
 {
     const bool catches_up = own.phase == CATCHING_UP;
 
+    LS_ASSERT(catches_up || own.phase == WORKING); /* only what has left the order returns to it */
     if (catches_up) {
         ls_isolation_swap_lock_wait(own.lock_wait_s);
     }
