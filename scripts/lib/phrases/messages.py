@@ -8,7 +8,8 @@ from collections.abc import Iterable, Iterator
 
 from .regex import GAP
 
-C_TOKEN = re.compile(r'/\*.*?\*/|//[^\n]*|"(?:\\.|[^"\\])*"|\'(?:\\.|[^\'\\])*\'|^#[^\n"]*|\d(?:\'?\w)*|\w+|\S', re.S | re.M)
+C_TOKEN = re.compile(r'/\*.*?\*/|//[^\n]*|"(?:\\.|[^"\\])*"|\'(?:\\.|[^\'\\])*\'|^#[^\n"]*'
+                     r"|\d(?:'?\w)*|\w+|\S", re.S | re.M)
 CONVERSION = re.compile(r"%[-+#0]*[\d*]*(?:\.[\d*]+)?(?:hh|ll|[hlzjt])?[diuxXofgescpm]|\n")
 # A number, name, path or address, or the user's input in quotes.
 VALUE = re.compile(r"[\w./=@-]*(?:\d|\w[./=]\w|/\w)[\w./=@-]*|(?<=['\"])[^'\"]+(?=['\"])|(?<=['\"])[\w.]+$")
