@@ -181,7 +181,6 @@ const struct ls_option_def ls_provider_option_defs[] = {
     {"ddl.build_min_size", LS_OPT_SIZE, DYN | QUIET, "16M", AT_LEAST(0)},
     {"ddl.cancel", LS_OPT_INT, TRIGGER, NULL, AT_LEAST(1)},
     {"ddl.unsafe", LS_OPT_ENUM, DYN | QUIET, "refuse", ONE_OF("refuse|report")},
-    {"ddl.change", LS_OPT_STRING, TRIGGER, NULL, ANY},
     {"cert.check_foreign_keys", LS_OPT_BOOL, TRIGGER, NULL, ANY},
     {"job.status", LS_OPT_STRING, TRIGGER, NULL, ANY},
     {"cluster.guarantees", LS_OPT_ENUM, QUIET, "full", ONE_OF("full|galera")},

@@ -555,24 +555,20 @@ static enum ls_rc check_all(struct ls_provider_options *po, const char *text, st
     return rc == LS_OK && next != LS_E_NOTFOUND ? next : rc; /* not a pair at all */
 }
 
-/* The request of lockstepctl alter and the status of a job exceed a pair. Each comes alone, has
- * nothing to unescape, and is not stored; the hook checks it. Returns the option's name and the
- * size of its value, or NULL for any other text. */
+/* The status of a job exceeds a pair. It comes alone, has nothing to unescape, and is not stored;
+ * the hook checks it. Returns the option's name and the size of its value, or NULL for any other
+ * text. */
 static const char *find_long_request(const char *text, size_t *size)
 {
-    static const char *const names[] = {"ddl.change", "job.status"};
+    static const char name[] = "job.status";
+    const size_t len = strlen(name);
 
-    for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++) {
-        size_t len = strlen(names[i]);
-
-        if (strncmp(text, names[i], len) == 0 && text[len] == '=') {
-            *size = strcspn(text + len + 1, ";");
-            const char *rest = text + len + 1 + *size;
-            bool alone = rest[strspn(rest, "; ")] == '\0';
-            return alone && *size >= LS_OPTION_MAX_BYTES ? names[i] : NULL;
-        }
+    if (strncmp(text, name, len) != 0 || text[len] != '=') {
+        return NULL;
     }
-    return NULL;
+    *size = strcspn(text + len + 1, ";");
+    const char *rest = text + len + 1 + *size;
+    return rest[strspn(rest, "; ")] == '\0' && *size >= LS_OPTION_MAX_BYTES ? name : NULL;
 }
 
 static enum ls_rc pass_long_request(struct ls_provider_options *po, const char *name,

@@ -69,7 +69,6 @@ static const char *const code_names[LS_PROBLEM_CODES] = {
     [LS_PROBLEM_BACKUP] = "backup",
     [LS_PROBLEM_BACKUP_TEST] = "backup-test",
     [LS_PROBLEM_OLD_FORMAT] = "old-format",
-    [LS_PROBLEM_OPEN_ALTER] = "open-alter",
     [LS_PROBLEM_DISCARDED_COMMIT] = "discarded-commit",
     [LS_PROBLEM_COMMITS_STALLED] = "commits-stalled",
     [LS_PROBLEM_NO_PROXY_CHECK] = "no-proxy-check",

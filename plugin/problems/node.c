@@ -1,7 +1,6 @@
 /* The rules for one node. */
 #include "plugin/problems/node.h"
 
-#include "plugin/problems/alter.h"
 #include "plugin/problems/discarded.h"
 #include "plugin/problems/server.h"
 #include "plugin/problems/writer.h"
@@ -423,5 +422,4 @@ void ls_problems_of_statements(struct ls_problems *p, const struct ls_facts *f)
     ls_problems_of_discarded(p, f);
     check_differences(p, f);
     check_mismatches(p, f);
-    ls_problems_of_open_alter(p, f);
 }

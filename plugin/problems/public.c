@@ -150,9 +150,6 @@ static char *head_of_wait(const char *value)
 /* The other variables of wsrep are Galera's, or settings of the server. */
 static char *foreign_value(const char *name, const char *value)
 {
-    if (strcasecmp(name, "wsrep_schema_change") == 0) {
-        return without_names(value);
-    }
     return strcasecmp(name, LS_FENCE_VARIABLE) == 0 &&
                    strncmp(value, LS_FENCE_PREFIX, strlen(LS_FENCE_PREFIX)) == 0
                ? cut_after(value, strlen(LS_FENCE_PREFIX))

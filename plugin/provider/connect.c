@@ -7,7 +7,6 @@
 #include "plugin/provider/apply/votes.h"
 #include "plugin/provider/client/context.h"
 #include "plugin/provider/context.h"
-#include "plugin/provider/ddl/change.h"
 #include "plugin/provider/ddl/compare.h"
 #include "plugin/provider/ddl/driver.h"
 #include "plugin/provider/ddl/report.h"
@@ -349,11 +348,6 @@ static enum ls_rc create_engine(struct ls_provider *p, const struct ls_provider_
     }
     ls_engine_show_commits(e, &p->commit_order.position);
     ls_engine_get_stats(e, &stats);
-    rc = ls_change_check_start(p, stats.format, err);
-    if (rc != LS_OK) {
-        ls_engine_destroy(e);
-        return rc;
-    }
     follow_plan(p, e);
     ls_node_note_format(p, stats.format, 0);
     ls_mutex_lock(&p->lock);

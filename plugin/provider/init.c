@@ -15,7 +15,6 @@
 #include "plugin/provider/connect.h"
 #include "plugin/provider/context.h"
 #include "plugin/provider/ddl/build/builds.h"
-#include "plugin/provider/ddl/change.h"
 #include "plugin/provider/ddl/compare.h"
 #include "plugin/provider/ddl/origin/prepare.h"
 #include "plugin/provider/ddl/origin/replace.h"
@@ -108,7 +107,6 @@ static void init_parts(struct ls_provider *p, int64_t position)
 {
     ls_node_init(p, position);
     p->sequences = ls_sequences_create();
-    ls_change_init(p);
     ls_locks_start(p);
     ls_named_locks_serve(p);
     p->apply = ls_apply_context_create();
@@ -160,7 +158,6 @@ static void destroy_parts(struct ls_provider *p)
     ls_guard_serve(NULL);
     ls_client_replace_destroy(p);
     ls_prepare_serve(NULL);
-    ls_change_destroy(p);
     ls_named_locks_serve(NULL);
     ls_locks_stop(p);
     ls_sequences_destroy(p->sequences);

@@ -9,7 +9,6 @@
 #include "plugin/provider/client/context.h"
 #include "plugin/provider/context.h"
 #include "plugin/provider/ddl/build/builds.h"
-#include "plugin/provider/ddl/change.h"
 #include "plugin/provider/ddl/report.h"
 #include "plugin/provider/delivery/context.h"
 #include "plugin/provider/mariadb/server/schema/foreign_keys.h"
@@ -172,9 +171,6 @@ static enum ls_rc pass_to_engine(struct ls_provider *p, struct ls_engine *e, con
     }
     if (strcmp(name, "ddl.cancel") == 0) {
         return ls_builds_cancel(p, value, err);
-    }
-    if (strcmp(name, "ddl.change") == 0) {
-        return ls_change_request(p, value, err);
     }
     if (strcmp(name, "gmcast.peer_addr") == 0) {
         return change_peer(e, value, err);

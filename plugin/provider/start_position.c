@@ -9,6 +9,9 @@
 #include "sst/state/recovery_marks.h"
 #include "wsrep/base/logger.h"
 
+/* The seqno with which earlier releases mark grastate.dat during a schema change (rule 39). */
+constexpr int64_t OPEN_CHANGE_MARK = INT64_MAX - 1;
+
 /* Logs the start position and, where the files disagree, why and what follows. A start without
  * --wsrep_start_position gets no warning: the server's suites do that, and count warnings. */
 static void log_position(const struct ls_saved_state_found *found, const struct ls_gtid *given,
@@ -45,16 +48,10 @@ static void note_interrupted_ddl(struct ls_provider *p, const struct ls_grastate
                             .safe_to_bootstrap = found->safe_to_bootstrap};
     const struct ls_gtid *ddl = &found->ddl;
 
-    if (ddl->seqno == LS_CHANGE_MARK) {
-        ls_warn("This node stopped in a schema change of lockstepctl alter. It will receive an SST "
-                "once that has ended. If all nodes stopped in it, one becomes the donor");
-    } else {
-        ls_warn(
-            "This node crashed during DDL (seqno %lld; the database is at %lld). It will receive "
+    ls_warn("This node crashed during DDL (seqno %lld; the database is at %lld). It will receive "
             "an SST from a node that completed the statement. If all nodes crashed in it, one "
             "becomes the recovery source and the donor",
             (long long)ddl->seqno, (long long)at->seqno);
-    }
     p->data.ddl_seqno = ddl->seqno;
     atomic_store(&p->data.ddl_interrupted, true);
     /* The file has this mark already, so a failure loses nothing. */
@@ -179,6 +176,13 @@ enum ls_rc ls_start_position_open(struct ls_provider *p, const struct ls_provide
     bool sst_interrupted;
 
     LS_TRY(ls_saved_state_open(s->base_dir, &p->data.saved, &found, err));
+    if (found.state.ddl.seqno == OPEN_CHANGE_MARK) {
+        return ls_error_set(err, LS_E_VERSION,
+                            "this node stopped in a schema change of lockstepctl alter, which this "
+                            "release cannot end. Start it with the release of Lockstep that it "
+                            "had, and upgrade when wsrep_schema_change is empty. Or, if the other "
+                            "nodes run, delete its grastate.dat for an SST");
+    }
     if (!found.missing && found.state.position.seqno < 0) {
         LS_TRY(ls_disk_space_await(p->server.data_dir, err));
     }

@@ -297,7 +297,7 @@ void ls_timers_tick(void *ctx, bool minority)
     ls_fitness_tick(p);
     const bool may_sync = ls_transparent_steps_tick(p);
     const bool has_settings = ls_shared_settings_tick(p);
-    if (ls_change_watch(p) || may_sync || has_settings) {
+    if (ls_change_tick(p) || may_sync || has_settings) {
         ls_state_check_sync(p);
     }
     /* An open stream survives a short partition, but not its client's reaction to error 1047, which

@@ -35,7 +35,7 @@ static inline const char *ls_patch_set_guarantees(unsigned set)
     return set == LS_FOR_SAFETY
                ? "rollback,answers,refused-ddl,replace,equal-ddl,kill,backup,durability,gtid,"
                  "deadlock,streams,digests,keys,purge,transparent-tables,local-writes,triggers,"
-                 "alter,recovery,lock-retry,early-refusal,read-only,binlog,waits"
+                 "recovery,lock-retry,early-refusal,read-only,binlog,waits"
            : set == LS_FOR_SPEED
                ? "build-ahead,single-sync,row-search"
                : "transparent,transparent-locks,transparent-rows,transparent-sequences,"

@@ -150,14 +150,6 @@ bool ls_statement_tolerates_errors(const char *text, size_t len)
     return ls_statement_maintains(text, len) || (st.verb == LS_VERB_ALTER && st.conditional);
 }
 
-bool ls_statement_reads_definitions(const char *text, size_t len)
-{
-    const struct ls_statement st = ls_statement_of(text, len);
-
-    return st.verb == LS_VERB_GRANT ? memchr(text, '(', len) != NULL
-                                    : defines(&st) && st.target == LS_ON_VIEW;
-}
-
 bool ls_sql_is_on_accounts(const struct ls_sql_text *text)
 {
     const struct ls_statement st = ls_statement_parse(text);

@@ -78,9 +78,6 @@ bool ls_statement_names_definer(const char *text, size_t len);
  * may interrupt it, because all other nodes execute the statement too. */
 bool ls_statement_exchanges(const char *text, size_t len);
 
-/* Whether it looks up columns of tables that its certification keys do not name: it defines a view,
- * or grants privileges on columns. It errs on the side of yes. */
-bool ls_statement_reads_definitions(const char *text, size_t len);
 /* Whether this CREATE TABLE may take another table's definition. False is certain. */
 bool ls_statement_may_be_like(const char *text, size_t len);
 

@@ -118,10 +118,3 @@ bool reader_may_see_log(void *connection)
 {
     return has_privilege(connection, LS_SUPER_ACL);
 }
-
-int lockstep_hides_names_v1(void)
-{
-    void *connection = reader_connection();
-
-    return connection != NULL && !reader_may_see_names(connection);
-}

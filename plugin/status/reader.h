@@ -20,7 +20,4 @@ bool reader_may_see_log(void *connection);
 /* Whether it has the PROCESS privilege; false also if the server cannot be asked. */
 bool reader_may_see_names(void *connection);
 
-/* For the provider: whether this thread serves a client without that privilege. */
-__attribute__((visibility("default"))) int lockstep_hides_names_v1(void);
-
 #endif

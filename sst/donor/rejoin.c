@@ -43,7 +43,7 @@ const char *ls_rejoin_find_veto(const struct ls_rejoin_facts *f)
     if (!has_quorum_without_self(f)) {
         return "the quorum needs this node, and a failed SST would stop it";
     }
-    return f->change_open ? "a schema change is open, and donors wait for its end" : NULL;
+    return NULL;
 }
 
 static double copy_rate(const struct ls_rejoin_gap *g)

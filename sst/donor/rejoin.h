@@ -12,9 +12,8 @@
 struct ls_rejoin_facts {
     const struct ls_config *config; /* with the members' states */
     struct ls_uuid self;
-    bool has_donor;   /* wsrep_sst_donor allows a member that is free */
-    bool change_open; /* of lockstepctl alter */
-    bool mismatch;    /* DDL has failed on some nodes only (rule 33) */
+    bool has_donor; /* wsrep_sst_donor allows a member that is free */
+    bool mismatch;  /* DDL has failed on some nodes only (rule 33) */
 
     bool storage_open;  /* the server cannot take the files of an SST any more */
     bool irreplaceable; /* the database is a recovery source, or lockstepctl restore has made it */

@@ -51,9 +51,6 @@ static const struct ls_state_file files[] = {
     /* The [shared settings](../operating/settings.md#at-a-start), for the next start. The node
        writes it anew from the cluster's table */
     ROW("lockstep-settings.dat", CLUSTER, WITH_DATABASE, REMOVED, REMOVED),
-    /* The statement of an open [change on each node](alter.md#on-each-node), in clear
-       text, for a start after a crash */
-    ROW("lockstep-change.dat", DATABASE, WITH_DATABASE, REMOVED, REMOVED),
     /* The [definitions that differ](../operating/schema-changes.md#definitions-that-differ), while
        there are any */
     ROW("lockstep-differences.dat", CLUSTER, WITH_DATABASE, REMOVED, REMOVED),
@@ -131,10 +128,6 @@ static const struct ls_state_file marks[] = {
     /* The same for [`cluster.other_engines`](../operating/other-engines.md#choose) */
     [LS_MARK_OTHER_ENGINES] =
         ROW("lockstep-other-engines.dat", CLUSTER, WITH_DATABASE, REMOVED, REMOVED),
-    /* The last end of a schema change at which this node has stayed */
-    [LS_MARK_CHANGED] = ROW("lockstep-changed.dat", DATABASE, WITH_DATABASE, REMOVED, REMOVED),
-    /* The database may be from the middle of a schema change */
-    [LS_MARK_UNCHECKED] = ROW("lockstep-unchecked.dat", DATABASE, WITH_DATABASE, REMOVED, REMOVED),
     /* The last DDL mismatch that puts this node in doubt */
     [LS_MARK_DIFFERS] = ROW("lockstep-differs.dat", DATABASE, WITH_DATABASE, REMOVED, REMOVED),
     /* One of this node's definitions differs from the majority's */

@@ -12,10 +12,6 @@
  *
  * lockstep-gtid-domain.dat holds the cluster's wsrep_gtid_domain_id in place of a seqno.
  *
- * lockstep-changed.dat holds the last end of a schema change at which this node has stayed (rule
- * 39, schema changes on each node). lockstep-unchecked.dat holds the position of a database that
- * may be from the middle of such a change.
- *
  * lockstep-no-arbitrator.dat holds the end of the log at which an operator has said that the
  * arbitrator is gone (rule 36, a log without a database). lockstep-take-over.dat holds the one at
  * which this site is to take over from a lost one (rule 50, takeover), and lockstep-alone.dat the
@@ -61,7 +57,6 @@ enum ls_recovery_mark {
     LS_MARK_NO_QUORUM,
     LS_MARK_REPORTED,
     LS_MARK_GTID_DOMAIN,
-    LS_MARK_CHANGED,
     LS_MARK_NO_ARBITRATOR,
     LS_MARK_DIFFERS,
     LS_MARK_OUTNUMBERED,
@@ -70,7 +65,6 @@ enum ls_recovery_mark {
     LS_MARK_BINLOG,
     LS_MARK_BINLOG_UNSYNCED,
     LS_MARK_UNLOGGED,
-    LS_MARK_UNCHECKED,
     LS_MARK_TAKE_OVER,
     LS_MARK_ALONE,
     LS_MARK_WITH_ARBITRATOR,

@@ -58,12 +58,6 @@ alter_until() {
 }
 alter_is_stopped() { grep -qs '^State:.T' "/proc/${LS_PID[alter]}/status"; }
 
-# no_change_open NODE...
-no_change_open() {
-    local i
-    for i in "$@"; do is_silent status "$i" wsrep_schema_change >/dev/null || return 1; done
-}
-
 alter_signal() { kill "-$1" "${LS_PID[alter]}"; }
 alter_says() { grep -qE -- "$1" "$LS_WORK/alter.out" "$LS_WORK/alter.err"; }
 

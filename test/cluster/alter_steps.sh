@@ -16,15 +16,6 @@ next_change() {
     esac
 }
 
-has_left() { ! node_alive "$1" || log_adds "$1" "lockstepctl alter has ended a schema change"; }
-
-# A node that leaves at the end of the change needs a restart, for its SST.
-comes_back() {
-    log_mark "$1"
-    node_launch "$1" && wait_until 180 eval "node_is_synced $1 || has_left $1" || return 1
-    node_is_synced "$1" || { node_kill "$1" && node_start "$1"; }
-}
-
 finishes() { ctl_exits 0 2 alter t.m "$change" "$@"; }
 
 # survives METHOD VICTIM PATTERN COUNT
@@ -45,9 +36,8 @@ survives() {
     wait "${LS_PID[alter]}" 2>/dev/null || code=$?
     unset "LS_PID[alter]"
     say "    exit code $code"
-    { [ "$code" = 0 ] || finishes "${options[@]}"; } && defined 2 t.m "$changed" && { [ -z "${node:-}" ] || comes_back "$node"; } &&
-        cluster_wait_size 3 1 2 3 && defined_alike t.m 1 2 3 && model_grows 1 2 3 && nothing_left 2 &&
-        is_silent status 2 wsrep_schema_change
+    { [ "$code" = 0 ] || finishes "${options[@]}"; } && defined 2 t.m "$changed" && { [ -z "${node:-}" ] || node_start "$node"; } &&
+        cluster_wait_size 3 1 2 3 && defined_alike t.m 1 2 3 && model_grows 1 2 3 && nothing_left 2
 }
 
 # at_each_step METHOD [PATTERN COUNT]...
@@ -66,8 +56,5 @@ at_each_step() {
     expect "no write is lost, and no row is back" model_holds
 }
 
-# at_each_local_step METHOD: before the first record; after it; when two nodes have the statement; and when all have
-# run it.
-at_each_local_step() {
-    at_each_step "$1" "ddl.change.*$1," 1 "ddl.change.*start," 1 "ddl.change.*start," 3 "ddl.change.*made," 1
-}
+# at_each_plain_step METHOD: before the statement, and before its result is read on another node.
+at_each_plain_step() { at_each_step "$1" 'FOR ALTER TABLE .t...m. ' 1 'FOR SHOW CREATE' 3; }

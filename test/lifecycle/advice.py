@@ -304,7 +304,6 @@ def run_each(world, host, match):
 @rule(r"(?:(?:^|[.:] )[Rr]un|If this one replaces it,(?: stop that one, or)? run|Mount its disk, or run|"
       r"If no copy [\w ]+, run|(?:For their own checks|To check them directly), run|call it off with) "
       r"'lockstepctl (?!recover|repair|invite)([^']+)'")
-@rule(r"lockstepctl (alter \S+ --cancel)")
 @rule(r"(?<!former site, and )[Tt]ake a (?:new )?(backup)")
 def run(world, host, match):
     if host not in world.nodes() or (host in world.mistaken and "If this node is right" in match.string):

@@ -30,7 +30,6 @@ commit.early: {"type": "boolean"}
 ddl.build_ahead: {"type": "boolean"}
 ddl.build_min_size: {"type": "integer", "min": 0}
 ddl.cancel: {"type": "integer", "min": 1}
-ddl.change: {"type": "text"}
 ddl.dismiss: {"type": "integer", "min": 1}
 ddl.unsafe: {"type": "choice", "of": ["refuse", "report"]}
 debug: {"type": "boolean"}

@@ -14,8 +14,6 @@
 #include "plugin/provider/ddl/build/builder.h"
 #include "plugin/provider/ddl/build/guard.h"
 #include "plugin/provider/ddl/change.h"
-#include "plugin/provider/ddl/change_guard.h"
-#include "plugin/provider/ddl/change_statement.h"
 #include "plugin/provider/ddl/dropped_tables.h"
 #include "plugin/provider/ddl/mark.h"
 #include "plugin/provider/ddl/session_settings.h"
@@ -530,30 +528,15 @@ static bool is_voted_down(struct ls_provider *p, const struct ls_item *item)
 }
 
 /* A record of a schema change is the provider's; the server only notes its seqno, unless this
- * returns true: then it has had the record as a statement. A write-set near the changed table waits
- * for all earlier ones. If it held the table while it waited for the commit order, the change's
- * ALTER TABLE would wait for it, and the earlier one for that. */
+ * returns true: then it has had the record as a statement. */
 static bool follow_change(struct ls_provider *p, void *recv_ctx, struct ls_item *item,
                           struct ls_remote *r, wsrep_bool_t *exit_loop)
 {
-    struct ls_ws_view view;
-    bool open = atomic_load(&p->change.open);
-
-    if (!item->pass || (!open && !item->change) || atomic_load(&p->state.inconsistent) ||
-        ls_ws_view_init(&view, item->payload, item->size, NULL) != LS_OK) {
+    if (!item->change || !item->pass || atomic_load(&p->state.inconsistent)) {
         return false;
     }
-    if (item->change) {
-        item->pass = false;
-        r->no_vote = true;
-        return ls_change_apply(p, &(struct ls_change_turn){recv_ctx, item, &view, r, exit_loop},
-                               item->seqno <= p->apply->reapply_upto);
-    }
-    if (ls_guard_is_near(p->change.guard, view.data, view.data_size)) {
-        ls_apply_wait(p, recv_ctx, item->seqno - 1);
-        ls_guard_enter(p->change.guard, item->stream);
-    }
-    return false;
+    item->pass = false;
+    return ls_change_apply(p, recv_ctx, item, r, exit_loop);
 }
 
 /* False: the payload cannot be read. */
@@ -603,7 +586,6 @@ void ls_apply_item(struct ls_provider *p, void *recv_ctx, struct ls_item *item,
         ls_error_log("Failed to apply write set: %lld", (long long)item->seqno);
         ls_fatal_diverge(p, "a write-set that the other nodes applied has failed on this node");
     }
-    ls_guard_leave(p->change.guard);
     ls_durability_finish(p, &r);
     finish(p, &r);
     if (r.toi.run.marked) { /* syncs that no other commit has to wait for */

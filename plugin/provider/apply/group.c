@@ -70,8 +70,8 @@ static bool node_allows(struct ls_provider *p)
     const struct ls_apply_groups *g = &p->apply->groups;
 
     return atomic_load(&g->is_enabled) && atomic_load(&g->read_bytes) < READ_BYTES_MAX &&
-           !atomic_load(&p->change.open) && !atomic_load(&p->state.inconsistent) &&
-           atomic_load(&p->apply->unapplied) == 0 && ls_group_facts_allow();
+           !atomic_load(&p->state.inconsistent) && atomic_load(&p->apply->unapplied) == 0 &&
+           ls_group_facts_allow();
 }
 
 static bool is_transaction(const struct ls_item *item)

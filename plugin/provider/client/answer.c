@@ -17,14 +17,14 @@
 
 static struct ls_commit_traits traits_of(const struct ls_provider *p, const struct ls_trx *trx)
 {
-    return (struct ls_commit_traits){
-        .has_client = ls_server_can_withhold_answer(),
-        .is_fragment = ls_ws_is_fragment(trx->flags),
-        .is_statement = (trx->flags & (LS_WS_ISOLATION | LS_WS_CHANGE)) != 0,
-        .creates_table = ls_session_creates_table(),
-        .needs_sync = trx->needs_sync,
-        .hides_unlogged = trx->unlogged && ls_ws_is_fragment(trx->flags),
-        .beside_reader = atomic_load(&p->client->causal.any)};
+    return (struct ls_commit_traits){.has_client = ls_server_can_withhold_answer(),
+                                     .is_fragment = ls_ws_is_fragment(trx->flags),
+                                     .is_statement = (trx->flags & LS_WS_ISOLATION) != 0,
+                                     .creates_table = ls_session_creates_table(),
+                                     .needs_sync = trx->needs_sync,
+                                     .hides_unlogged =
+                                         trx->unlogged && ls_ws_is_fragment(trx->flags),
+                                     .beside_reader = atomic_load(&p->client->causal.any)};
 }
 
 bool ls_answer_may_commit_early(const struct ls_provider *p, const struct ls_trx *trx)

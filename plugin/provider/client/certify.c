@@ -12,8 +12,10 @@
 #include "plugin/provider/client/submit.h"
 #include "plugin/provider/client/whole_rows.h"
 #include "plugin/provider/client/writes.h"
+#include "plugin/provider/ddl/build/guard.h"
 #include "plugin/provider/ddl/origin/replace.h"
-#include "plugin/provider/ddl/origin/table_fence.h"
+#include "plugin/provider/ddl/sorted.h"
+#include "plugin/provider/ddl/surveys.h"
 #include "plugin/provider/mariadb/hooks/hooks.h"
 #include "plugin/provider/mariadb/hooks/id_steps.h"
 #include "plugin/provider/mariadb/server/abi/server.h"
@@ -335,8 +337,9 @@ static wsrep_status_t certify(struct ls_provider *p, struct ls_trx *trx, wsrep_c
     if (rc != WSREP_OK) {
         return rc;
     }
-    if (ls_table_fence_refuses_commit(p, trx, fragment, ls_client_replace_table()) ||
-        ls_client_replace_refuses_commit(p, trx)) {
+    trx->fenced = ls_build_guard_refuses_commit(p, trx) || ls_surveys_refuse_commit(p, trx) ||
+                  ls_sorted_refuses_commit(trx->builder);
+    if (trx->fenced || ls_client_replace_refuses_commit(p, trx)) {
         return WSREP_TRX_FAIL;
     }
     if ((flags & LS_WS_TRX_END) != 0 && !ls_source_position_attach(trx->builder)) {

@@ -20,7 +20,6 @@
 #include "plugin/provider/client/locked.h"
 #include "plugin/provider/client/loser.h"
 #include "plugin/provider/ddl/origin/replace.h"
-#include "plugin/provider/ddl/origin/table_fence.h"
 #include "plugin/provider/mariadb/hooks/autocommit_retry.h"
 #include "plugin/provider/mariadb/hooks/binlog.h"
 #include "plugin/provider/mariadb/hooks/id_steps.h"
@@ -42,6 +41,7 @@
 #include "wsrep/os/clock.h"
 #include "wsrep/os/process.h"
 
+constexpr int64_t FENCED_PAUSE_US = 100'000;
 #define EARLIER_COMMITS_US 10000000 /* the server can forget to release one */
 
 /* The error of a certified commit fragment whose stream DDL has rolled back on this node. */
@@ -428,7 +428,7 @@ static wsrep_status_t release(struct ls_provider *p, wsrep_ws_handle_t *handle, 
     *ending = lost ? ENDS_LOST : committed && aborted ? ENDS_REPLAYED : ENDS_PLAINLY;
     int64_t wait_us =
         committed || lost ? ls_backoff_count(&p->client->backoff, lost, ls_clock_us()) : 0;
-    wait_us += ls_table_fence_pause_us(trx);
+    wait_us += trx->fenced ? FENCED_PAUSE_US : 0;
     if (lost) {
         ls_id_steps_note_loss(trx->rows.tables, trx->rows.table_count);
     }

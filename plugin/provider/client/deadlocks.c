@@ -188,13 +188,11 @@ static void check_system_table(struct search *s, const struct ls_table_lock *loc
     }
 }
 
-/* The statement of lockstepctl alter has its own guard (ddl/change_guard.h). */
 static bool must_yield(void *arg, void *blocker, void *holder)
 {
     const struct search *s = arg;
 
     return !ls_lock_holder_has_priority(blocker) &&
-           (ls_server_has_locked_tables(blocker) || !atomic_load(&s->p->change.open)) &&
            (s->waited_us >= PATIENCE_US || ls_lock_holder_awaits_order(holder));
 }
 

@@ -7,7 +7,6 @@
 #include "plugin/provider/client/row_keys.h"
 #include "plugin/provider/ddl/origin/emptying.h"
 #include "plugin/provider/ddl/origin/replace.h"
-#include "plugin/provider/ddl/origin/table_fence.h"
 #include "plugin/provider/ddl/table_facts.h"
 #include "plugin/provider/mariadb/server/abi/server.h"
 #include "plugin/provider/mariadb/server/applier/apply_failure.h"
@@ -54,8 +53,6 @@ static const char with_settings[] =
            "innodb_compression_default. " IN_TWO_STEPS;
 static const char writes_others[] =
     CANNOT "a CREATE TABLE ... SELECT that locks another table for writing. " IN_TWO_STEPS;
-static const char fenced[] = "Refused, and no node has changed. lockstepctl alter is copying the "
-                             "table. Try again when it has ended; see lockstepctl status";
 
 static struct ls_provider *_Atomic served;
 /* The table that this thread has created last, outside the cluster's order. */
@@ -242,16 +239,6 @@ static void check_replacement(struct ls_provider *p, const char *db, const char 
 
 /* ---- the events ---- */
 
-/* MariaDB 11 keeps the rolled-back rows of a partitioned table that it copies online, and the fence
- * would roll each write back. */
-static bool meets_online_copy(struct ls_provider *p, const char *db, const char *table)
-{
-    struct ls_frm frm;
-
-    return ls_table_fence_holds(p, db, table) && ls_frm_read(db, table, 0, &frm) &&
-           frm.has_innodb_partitions;
-}
-
 /* The server also locks tables of its own in that statement, and releases them at once. */
 static void note_held(const char *db, const char *table, unsigned long long query_id)
 {
@@ -310,8 +297,7 @@ static void locks(const char *user, const char *db, const char *table, bool writ
     writing = (struct writing){.query_id = query_id};
     ls_row_keys_begin_statement(p);
     const uint32_t traits = traits_of(db, table);
-    const char *fault =
-        meets_online_copy(p, db, table) ? fenced : ls_lock_faults_of_write(db, table, traits);
+    const char *fault = ls_lock_faults_of_write(db, table, traits);
     fault = fault != NULL ? fault : ls_changed_settings_lock(query_id, traits, true);
     if (fault != NULL) {
         ls_guarded_session_stop(fault);

@@ -8,7 +8,6 @@
 #include "plugin/provider/client/context.h"
 #include "plugin/provider/client/locked.h"
 #include "plugin/provider/client/submit.h"
-#include "plugin/provider/ddl/change_guard.h"
 #include "plugin/provider/ddl/origin/replace.h"
 #include "plugin/provider/mariadb/server/abi/server.h"
 #include "plugin/provider/mariadb/server/applier/applier_limits.h"
@@ -58,9 +57,6 @@ static wsrep_status_t replay_entry(struct ls_provider *p, struct ls_trx *trx, vo
             ls_submit_fill_meta(p, trx, trx->id, &meta);
             ls_source_position_replays(&view);
             ls_innodb_recheck(&p->innodb);
-            if (ls_guard_is_near(p->change.guard, view.data, view.data_size)) {
-                ls_guard_enter(p->change.guard, false);
-            }
             void *reduced = ls_other_engines_leave_out(&data);
             void *rewritten = ls_cascade_tables_rewrite(trx->flags, &data);
             ls_node_binlog_replay_begin(p, trx->unlogged, &data);
@@ -75,7 +71,6 @@ static wsrep_status_t replay_entry(struct ls_provider *p, struct ls_trx *trx, vo
             ls_spill_free(unlimited);
             ls_spill_free(rewritten);
             ls_spill_free(reduced);
-            ls_guard_leave(p->change.guard);
         }
         ls_log_unpin(pin);
     }

@@ -4,7 +4,6 @@
 #include "plugin/provider/client/answer.h"
 #include "plugin/provider/client/context.h"
 #include "plugin/provider/client/locked.h"
-#include "plugin/provider/ddl/origin/table_fence.h"
 #include "plugin/provider/mariadb/hooks/binlog.h"
 #include "plugin/provider/mariadb/hooks/generated_ids.h"
 #include "plugin/provider/mariadb/server/abi/server.h"
@@ -60,7 +59,6 @@ static void before_send(struct ls_submission *s)
         seen = ls_streams_last_seen(&p->streams, trx, seen);
     }
     seen = ls_stream_tables_last_seen(&p->streams.tables, trx->scan_seen, seen);
-    seen = ls_table_fence_limit_seen(p, trx, seen);
     if (trx->most_seen > 0 && trx->most_seen < seen) {
         seen = trx->most_seen;
     }
@@ -71,7 +69,7 @@ static void before_send(struct ls_submission *s)
         seen = LS_WS_NOTHING_SEEN;
     }
     /* Rule 72 (locking reads): a write-set up to `seen` has been posted by now. */
-    if (!trx->fragment && (trx->flags & (LS_WS_ISOLATION | LS_WS_CHANGE | LS_WS_ROLLBACK)) == 0 &&
+    if (!trx->fragment && (trx->flags & (LS_WS_ISOLATION | LS_WS_ROLLBACK)) == 0 &&
         ls_row_claims_are_overtaken(trx->id)) {
         seen = LS_WS_NOTHING_SEEN;
     }
@@ -210,8 +208,7 @@ static void flag_unlogged(struct ls_trx *trx, uint32_t flags)
 {
     const struct ls_piece events = ls_ws_ordered_data(trx->builder);
 
-    trx->unlogged = (flags & (LS_WS_ISOLATION | LS_WS_CHANGE | LS_WS_ROLLBACK)) == 0 &&
-                    !ls_binlog_session_logs();
+    trx->unlogged = (flags & (LS_WS_ISOLATION | LS_WS_ROLLBACK)) == 0 && !ls_binlog_session_logs();
     if (trx->unlogged && ls_events_are_whole(events.data, events.len)) {
         ls_unlogged_set_flag((void *)events.data, events.len);
     }

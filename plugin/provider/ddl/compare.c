@@ -164,21 +164,6 @@ static bool may_read(struct ls_provider *p)
            !ls_recover_server_is_starting() && !ls_server_is_shutting_down();
 }
 
-/* The nodes make such a change one after another (rule 39). */
-static bool is_being_changed(struct ls_provider *p, const struct ls_object *o)
-{
-    if (o->kind != LS_OBJECT_TABLE || !atomic_load(&p->change.open)) {
-        return false;
-    }
-    ls_mutex_lock(&p->change.lock);
-    bool named =
-        p->change.begin.names_size == 0 ||
-        ls_change_names_table(&p->change.begin, (struct ls_piece){o->scope, strlen(o->scope)},
-                              (struct ls_piece){o->name, strlen(o->name)});
-    ls_mutex_unlock(&p->change.lock);
-    return named;
-}
-
 struct reader {
     struct ls_own_session session;
     bool opened, usable;
@@ -188,16 +173,13 @@ static bool read_one(struct ls_provider *p, struct reader *reader, const struct 
                      struct ls_reading *out)
 {
     out->to = ls_monitor_position(&p->apply_order);
-    if (is_being_changed(p, o)) {
-        return false;
-    }
     if (!reader->opened) {
         reader->opened = true;
         reader->usable = ls_own_session_open(&reader->session);
     }
     bool read = reader->usable && ls_digest_read(&reader->session, o, &out->digest);
     out->from = atomic_load(&p->delivered_seqno);
-    return read && !is_being_changed(p, o);
+    return read;
 }
 
 static void read_due(struct ls_provider *p, const struct ls_compare_now *now)
@@ -487,13 +469,6 @@ static void touch_table(void *ctx, const char *schema, const char *table)
 
     if (schema[0] != '\0' && ls_object_init(&o, LS_OBJECT_TABLE, schema, table)) {
         touch(ctx, &o);
-    }
-}
-
-void ls_compare_table(struct ls_provider *p, int64_t seqno, const char *schema, const char *table)
-{
-    if (compares(p, seqno)) {
-        touch_table(&(struct touch){p->apply->compare, seqno}, schema, table);
     }
 }
 

@@ -24,8 +24,6 @@ void ls_compare_halt(struct ls_provider *p);
  * Before its seqno passes. */
 void ls_compare_statement(struct ls_provider *p, int64_t seqno, const void *events, size_t size,
                           const void *note, size_t note_size);
-/* The same for a table that each node has changed by itself. */
-void ls_compare_table(struct ls_provider *p, int64_t seqno, const char *schema, const char *table);
 /* The same for the tables in a note. False: this node does not compare. */
 bool ls_compare_noted(struct ls_provider *p, int64_t seqno, const void *note, size_t size);
 /* [D] */

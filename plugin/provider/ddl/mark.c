@@ -96,11 +96,7 @@ void ls_ddl_mark_doubt(struct ls_provider *p)
 
 int64_t ls_ddl_mark_interrupted(struct ls_provider *p)
 {
-    if (!atomic_load(&p->data.ddl_interrupted)) {
-        return 0;
-    }
-    return p->data.ddl_seqno == LS_CHANGE_MARK ? ls_saved_state_ddl_files(p->data.saved).seqno
-                                               : p->data.ddl_seqno;
+    return atomic_load(&p->data.ddl_interrupted) ? p->data.ddl_seqno : 0;
 }
 
 void ls_ddl_mark_disconnected(struct ls_provider *p)

@@ -8,6 +8,7 @@
 #include "plugin/provider/apply/progress.h"
 #include "plugin/provider/apply/votes.h"
 #include "plugin/provider/ddl/build/builds.h"
+#include "plugin/provider/ddl/change.h"
 #include "plugin/provider/ddl/compare.h"
 #include "plugin/provider/ddl/driver.h"
 #include "plugin/provider/ddl/report.h"
@@ -245,7 +246,7 @@ static struct certified read_writeset(struct ls_provider *p, const struct ls_str
         ls_id_steps_note_ddl(&view);
     }
     if ((ws.header.flags & LS_WS_CHANGE) != 0) {
-        ls_deferred_follow(p, &view);
+        ls_change_deliver(p, e->seqno, &view);
     } else {
         ls_builds_deliver_writeset(p, e->seqno, &view);
     }
@@ -270,9 +271,6 @@ static enum ls_verdict deliver_writeset(struct ls_provider *p, struct ls_stream_
     } else if (e->seqno > p->delivery->unneeded_upto) {
         atomic_fetch_add_explicit(&p->counters.received_keys, ws.passed_keys, memory_order_relaxed);
         queue_foreign(p, ev, ws.header.flags, &ws.result);
-    }
-    if (ws.result.pass && (ws.header.flags & LS_WS_CHANGE) != 0) {
-        ls_deferred_release(p, e->seqno);
     }
     return ws.result.pass ? LS_VERDICT_PASS : LS_VERDICT_FAIL;
 }

@@ -180,6 +180,22 @@ void ls_fatal_unable(struct ls_provider *p, int64_t seqno, const char *lack)
     halt(p, seqno, "the DDL statement with", false);
 }
 
+void ls_fatal_open_change(struct ls_provider *p, int64_t seqno)
+{
+    if (atomic_load(&p->state.inconsistent)) {
+        return;
+    }
+    snprintf(unable_cause, sizeof(unable_cause),
+             "lockstepctl alter of Lockstep 0.8.0 has a schema change open at seqno %lld, and this "
+             "release takes no part in those. Restart this node when wsrep_schema_change is empty "
+             "on the nodes of 0.8.0. If none of them is left, run 0.8.0 here until it is empty",
+             (long long)seqno);
+    atomic_store(&is_unable, true);
+    ls_error_log("This node leaves the cluster: %s", unable_cause);
+    ls_server_notify_manager("Out of the cluster: a schema change is open. See the error log");
+    halt(p, seqno, "the schema change at", false);
+}
+
 const char *ls_fatal_unable_cause(void)
 {
     return atomic_load(&is_unable) ? unable_cause : NULL;

@@ -49,7 +49,9 @@ void ls_fatal_halt_unapplied(struct ls_provider *p, int64_t seqno, bool is_own);
 /* Stops applying like ls_fatal_halt(), before a statement that this server cannot execute; see rule
  * 70 (members whose servers differ). `lack` says what it cannot do. */
 void ls_fatal_unable(struct ls_provider *p, int64_t seqno, const char *lack);
-/* Returns the cause and the remedy if the node has left by ls_fatal_unable(), or else NULL. */
+/* The same before the record of an earlier release's schema change that is open (rule 39). */
+void ls_fatal_open_change(struct ls_provider *p, int64_t seqno);
+/* Returns the cause and the remedy if the node has left by one of those two, or else NULL. */
 const char *ls_fatal_unable_cause(void);
 
 /* ---- a mark that cannot be written ---- */

@@ -88,7 +88,7 @@ void ls_node_init(struct ls_provider *p, int64_t position)
     atomic_store(&p->counters.reset_ns, ls_clock_ns());
 }
 
-static void drop_donations(struct ls_open_change *c)
+static void drop_donations(struct ls_deferred *c)
 {
     while (c->donation_count > 0) {
         free(c->donations[--c->donation_count].donation);
@@ -97,7 +97,7 @@ static void drop_donations(struct ls_open_change *c)
 
 void ls_node_destroy(struct ls_provider *p)
 {
-    drop_donations(&p->change);
+    drop_donations(&p->deferred);
     ls_monitor_destroy(&p->commit_order);
     ls_monitor_destroy(&p->apply_order);
     ls_queue_destroy(&p->queue);
@@ -116,7 +116,7 @@ void ls_node_reset(struct ls_provider *p, int64_t position)
     p->gate.dumping = false;
     p->state.desyncs = 0;
     p->state.donations = 0;
-    drop_donations(&p->change);
+    drop_donations(&p->deferred);
     p->state.unreported_sst_error = 0;
     p->state.left_flow = false;
     p->state.sync_asked = false;

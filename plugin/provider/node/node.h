@@ -49,9 +49,6 @@
  * For one task:
  *   ls-sst         relays an SST over the replication port (sst/transport/tunnel.h)
  *   ls-sst-size    estimates the size of a donor's data (transfer/watch.c)
- *   ls-sweeper     BF-aborts the transactions that block a schema change (ddl/change_guard.h)
- *   ls-gate        gets that change its locks (ddl/change_guard.h)
- *   ls-change      finds out what that change has made of the table (ddl/change_table.h)
  *   ls-survey      reads this node's copy of a table for a survey (ddl/surveys.h)
  *   ls-locks       closes the connections that have lost their named locks (transparent/locks.h)
  *   ls-foreign     reads the foreign keys that have changed (mariadb/server/schema/foreign_keys.h)
@@ -95,7 +92,6 @@
 #include "plugin/provider/order/queue.h"
 #include "plugin/provider/order/running.h"
 #include "plugin/provider/order/streams.h"
-#include "plugin/records/change_rule.h"
 #include "sst/state/grastate.h"
 #include "sst/transport/meter.h"
 #include "wsrep/api/wsrep_api.h"
@@ -107,9 +103,6 @@
     (WSREP_CAP_MULTI_MASTER | WSREP_CAP_CERTIFICATION | WSREP_CAP_PARALLEL_APPLYING |              \
      WSREP_CAP_TRX_REPLAY | WSREP_CAP_ISOLATION | WSREP_CAP_PAUSE | WSREP_CAP_CAUSAL_READS |       \
      WSREP_CAP_INCREMENTAL_WRITESET | WSREP_CAP_UNORDERED | WSREP_CAP_STREAMING)
-
-/* The seqno with which grastate.dat is marked during a change: no database is ever past it. */
-#define LS_CHANGE_MARK (INT64_MAX - 1)
 
 struct ls_server_args { /* what init gave; constant afterwards */
     void *app_ctx;
@@ -326,25 +319,16 @@ struct ls_long_ddl {
     bool built_ahead;                /* only its last step is running */
 };
 
-/* See change.h. Guarded by its own `lock`, which is taken before the provider's; except the
- * atomics. */
-struct ls_open_change {
-    ls_mutex lock;
-    struct ls_change_state state;
-    struct ls_change_record begin;    /* with the last reports; empty if a restart has lost it */
-    int64_t last_seqno;               /* of the last record that was applied */
-    bool marked;                      /* by this process */
-    int64_t watched_us;               /* the timer's */
-    atomic_bool open;                 /* the role is not OUT */
-    atomic_bool aside;                /* it is BYSTANDER: this node must not become Synced */
-    _Atomic int64_t begun_at;         /* the last seqno at which it left OUT */
-    _Atomic int64_t ended_at;         /* the seqno of the last end */
-    _Atomic int64_t unchecked;        /* the position of ls_change_admitted(); 0: it is checked */
+/* See ddl/change.h. */
+struct ls_changes_read {
+    int64_t begun_at;                 /* the last BEGIN that was applied; guarded by the order */
+    _Atomic int64_t ended_at;         /* the last end before this node's admission */
+    _Atomic int64_t unchecked;        /* the position of a database in doubt; 0: it is checked */
     int64_t checked_at, unchecked_us; /* the timer's; see ls_change_checked_at() */
-    struct ls_guard *guard;           /* change_guard.h */
-    struct ls_table_watch *watch;     /* change_table.h */
-    /* [D] The log is between a change's two records, and these donations wait for its end. */
-    atomic_bool delivering;
+};
+
+/* [D] See transfer/deferred.h. */
+struct ls_deferred {
     struct ls_item donations[LS_MAX_MEMBERS];
     size_t donation_count;
 };
@@ -396,7 +380,8 @@ struct ls_provider {
     struct ls_node_binlog binlog;
     struct ls_long_ddl long_ddl;
     struct ls_alter_news alter;
-    struct ls_open_change change;
+    struct ls_changes_read change;
+    struct ls_deferred deferred;
 
     /* Each upper folder defines its own state in its context.h, out of reach of the ones below. */
     struct ls_apply_context *apply;

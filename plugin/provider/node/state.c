@@ -121,15 +121,6 @@ bool ls_state_accepts_writes(struct ls_provider *p)
     return atomic_load(&p->state.phase) >= LS_PHASE_JOINED && !atomic_load(&p->state.inconsistent);
 }
 
-/* The log may be inside a schema change that this node's database has not seen begin (rule 39). */
-static bool is_outside_change(struct ls_provider *p)
-{
-    const struct ls_open_change *c = &p->change;
-
-    return atomic_load(&c->unchecked) != 0 || atomic_load(&c->aside) ||
-           (atomic_load(&c->delivering) && !atomic_load(&c->open));
-}
-
 bool ls_state_accepts_commits(struct ls_provider *p)
 {
     if (!ls_state_accepts_writes(p)) {
@@ -183,7 +174,7 @@ void ls_state_check_sync(struct ls_provider *p)
     bool ask = atomic_load(&p->state.phase) == LS_PHASE_JOINED && !p->state.sync_asked &&
                p->gate.pause == LS_PAUSE_OFF && applied >= p->cluster.joined_seqno &&
                length <= p->settings.fc_limit && p->data.unconfirmed == 0 &&
-               !is_outside_change(p) && !atomic_load(&p->data.ddl_interrupted) &&
+               atomic_load(&p->change.unchecked) == 0 && !atomic_load(&p->data.ddl_interrupted) &&
                !atomic_load(&p->state.inconsistent) && !ls_transparent_steps_hold_sync();
     bool ist = ask && end_ist(p);
     struct ls_gtid upto = {.uuid = p->cluster.group, .seqno = p->cluster.joined_seqno};

@@ -23,7 +23,7 @@ struct ls_commit_traits {
     bool is_remote;      /* an applier commits it */
     bool has_client;     /* a client waits for it, and its OK can be held back */
     bool is_fragment;    /* of a stream, including the last */
-    bool is_statement;   /* a TOI statement, or a record of a schema change */
+    bool is_statement;   /* a TOI statement */
     bool creates_table;  /* a local CREATE TABLE ... SELECT */
     bool needs_sync;     /* its rows are not known to be safe to apply twice */
     bool beside_reader;  /* a wsrep_sync_wait read may be running on this node */

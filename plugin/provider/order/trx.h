@@ -126,8 +126,7 @@ struct ls_trx {
     bool streaming;  /* a fragment was sent, and no rollback fragment: other nodes hold locks */
     bool stranded;   /* counted by ls_streams_strand() */
     struct ls_commit_plan plan; /* from its entry into the commit order on */
-    bool fenced;                /* owned by ddl/origin/table_fence.c, like the next */
-    int64_t fence_seen;
+    bool fenced;                /* DDL has kept it off a table, so its client should wait */
     int64_t most_seen;   /* bounds the last_seen of a replacement (ddl/origin/replace.h); 0: none */
     bool lost_fragments; /* a TOI statement has aborted it, so the server has removed them */
     bool has_met_replica; /* this node was one when the server passed events, which are left out */

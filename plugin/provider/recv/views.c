@@ -379,7 +379,7 @@ void ls_views_connected(struct ls_provider *p, void *recv_ctx, struct ls_item *i
     }
     p->recv->bootstraps = join->bootstrap;
     if (join->bootstrap) {
-        ls_change_bootstrapped(p);
+        ls_change_trust_database(p);
         set_position(p, known ? position : join->joined.seqno - 1);
     } else if (known) {
         if (!ls_joiner_greet(p, join, &position)) {
@@ -393,7 +393,9 @@ void ls_views_connected(struct ls_provider *p, void *recv_ctx, struct ls_item *i
             save_seqno(p, LS_SEQNO_UNDEFINED);
             ls_copied_events_disable(p);
         }
-        ls_change_admitted(p, position, foreign);
+        if (foreign) {
+            ls_change_doubt_database(p, position, join->config.format);
+        }
         ls_ist_begin(p, position, join->joined.seqno);
         keep_position(p, position);
     } else {
@@ -412,8 +414,10 @@ void ls_views_connected(struct ls_provider *p, void *recv_ctx, struct ls_item *i
         if (ls_replacements_take_abandoned(p)) {
             ls_ddl_mark_end(p);
         }
-        ls_change_forget(p);
-        ls_change_admitted(p, position, position < join->joined.seqno); /* wsrep_sst_method=skip */
+        ls_change_trust_database(p);
+        if (position < join->joined.seqno) { /* wsrep_sst_method=skip */
+            ls_change_doubt_database(p, position, join->config.format);
+        }
     }
     if (!known) {
         keep_view(p, NULL);
@@ -668,7 +672,6 @@ void ls_views_final(struct ls_provider *p, void *recv_ctx, struct ls_item *item)
         /* Without save_final() the next start is as after a crash, and takes the position from the
          * storage engine. Or the file has no position on purpose, and must keep none. */
         bool keeps = atomic_load(&p->data.diverged) || atomic_load(&p->data.ddl_interrupted);
-        keeps = keeps || atomic_load(&p->change.open);
         keeps = keeps || !atomic_load(&p->state.storage_up); /* it is as the start found it */
         if (!ends_by_failure(p) && !ls_votes_left_open(p) && !keeps) {
             ls_node_binlog_close(p);

@@ -3,7 +3,6 @@
 #include "plugin/provider/stats/wsrep.h"
 
 #include "plugin/provider/client/context.h"
-#include "plugin/provider/ddl/change.h"
 #include "plugin/provider/mariadb/hooks/generated_ids.h"
 #include "plugin/provider/node/fatal.h"
 #include "plugin/provider/node/node.h"
@@ -11,10 +10,8 @@
 #include "plugin/provider/transfer/context.h"
 #include "plugin/records/rotation.h"
 
-#include "plugin/problems/public.h"
 #include "wsrep/base/assert.h"
 #include "wsrep/os/clock.h"
-#include "wsrep/os/program.h"
 
 #include <stdarg.h>
 #include <stdio.h>
@@ -322,25 +319,6 @@ static void add_group(const struct snapshot *s, struct answer *a)
     add_text(a, "gmcast_segment", "%u", s->segment);
 }
 
-static void ask_plugin(void *hides, const void *address)
-{
-    int (*fn)(void) = NULL;
-
-    memcpy((void *)&fn, (const void *)&address, sizeof(fn));
-    *(bool *)hides = fn() != 0;
-}
-
-/* Only the status plugin can tell the reader's privileges (plugin/status/reader.h). */
-static void add_schema_change(struct answer *a, const char *change)
-{
-    bool hides = false;
-
-    ls_libraries_each_with("lockstep_hides_names_v1", ask_plugin, &hides);
-    char *hidden = hides ? ls_public_value("wsrep_schema_change", change) : NULL;
-    add_text(a, "schema_change", "%s", hidden != NULL ? hidden : change);
-    free(hidden);
-}
-
 struct wsrep_stats_var *ls_wsrep_stats_get(wsrep_t *self)
 {
     struct ls_provider *p = ls_node_of(self);
@@ -367,11 +345,6 @@ struct wsrep_stats_var *ls_wsrep_stats_get(wsrep_t *self)
     add_orders(p, s, a);
     add_state(p, s, a);
     add_group(s, a);
-    char change[LS_CHANGE_TEXT_SIZE];
-    ls_change_describe(p, change);
-    if (change[0] != '\0') { /* in a cluster at rest, the names are exactly Galera's */
-        add_schema_change(a, change);
-    }
     free(all);
     return a->vars; /* the first field of the answer; ended by a NULL name from calloc */
 }

@@ -1,4 +1,4 @@
-/* Keeps DONATE items out of the apply queue until a schema change has ended; see deferred.h. */
+/* Keeps DONATE items out of the apply queue until a build has ended; see deferred.h. */
 #include "plugin/provider/transfer/deferred.h"
 
 #include "plugin/provider/ddl/build/builds.h"
@@ -6,7 +6,6 @@
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/transfer/donation.h"
 
-#include "wsrep/base/alloc.h"
 #include "wsrep/base/logger.h"
 
 #include <stdlib.h>
@@ -26,20 +25,18 @@ static bool must_wait(struct ls_provider *p, const struct ls_donation *d)
 {
     static const char online[] = "mariabackup";
 
-    return atomic_load(&p->change.delivering) ||
-           ((d->size < sizeof(online) || memcmp(d->request, online, sizeof(online)) != 0) &&
-            ls_builds_outlast_delivery(p));
+    return (d->size < sizeof(online) || memcmp(d->request, online, sizeof(online)) != 0) &&
+           ls_builds_outlast_delivery(p);
 }
 
 void ls_deferred_donate(struct ls_provider *p, const struct ls_item *item)
 {
-    struct ls_open_change *c = &p->change;
+    struct ls_deferred *c = &p->deferred;
 
     if (!must_wait(p, item->donation) || item->donation->bypass_at != LS_SEQNO_UNDEFINED) {
         queue(p, item);
     } else if (c->donation_count < LS_MAX_MEMBERS) {
-        ls_info("The SST waits for the end of the schema change in wsrep_schema_change or "
-                "lockstep_ddl_builds");
+        ls_info("The SST waits for the end of the schema change in lockstep_ddl_builds");
         c->donations[c->donation_count++] = *item;
     } else { /* a donor is not chosen again, so no cluster comes here */
         free(item->donation);
@@ -48,7 +45,7 @@ void ls_deferred_donate(struct ls_provider *p, const struct ls_item *item)
 
 void ls_deferred_check_joiners(struct ls_provider *p)
 {
-    struct ls_open_change *c = &p->change;
+    struct ls_deferred *c = &p->deferred;
 
     for (size_t i = c->donation_count; i-- > 0;) {
         struct ls_donation *d = c->donations[i].donation;
@@ -61,19 +58,9 @@ void ls_deferred_check_joiners(struct ls_provider *p)
     }
 }
 
-void ls_deferred_follow(struct ls_provider *p, const struct ls_ws_view *view)
-{
-    struct ls_change_record *r = ls_alloc_raw(sizeof(*r));
-
-    if (ls_change_decode(view->data, view->data_size, r)) {
-        atomic_store(&p->change.delivering, !ls_change_is_end(r->kind));
-    }
-    free(r);
-}
-
 void ls_deferred_release(struct ls_provider *p, int64_t seqno)
 {
-    struct ls_open_change *c = &p->change;
+    struct ls_deferred *c = &p->deferred;
 
     while (c->donation_count > 0 && !must_wait(p, c->donations[c->donation_count - 1].donation)) {
         struct ls_item *item = &c->donations[--c->donation_count];

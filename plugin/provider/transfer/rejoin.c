@@ -116,7 +116,6 @@ static void update(struct ls_provider *p, struct rejoin *r, int64_t begin_us)
         atomic_load(&p->state.phase) >= LS_PHASE_PRIMARY && !ls_link_is_closing(p->link.state) &&
         ls_donor_choose(r->facts.config, NULL, &ls_uuid_zero, &request, &donor) == LS_OK;
     r->facts.mismatch = ls_outcome_mismatches(p)->count > 0;
-    r->facts.change_open = r->gap.received >= r->gap.seqnos && atomic_load(&p->change.delivering);
     r->veto =
         ls_server_is_shutting_down() ? "the server shuts down" : ls_rejoin_find_veto(&r->facts);
 }

@@ -77,7 +77,7 @@ expect "a small table is not" plans online False t.a-b "ADD INDEX (n)"
 must option ddl.build_min_size=200K
 expect "  by its file, whatever its statistics say" plans online True t.a-b "ADD INDEX (n)"
 must option "ddl.build_min_size=0;ddl.build_ahead=no"
-expect "nor any with the option off" plans online False t.a-b "ADD INDEX (n)"
+expect "nor any with the option off" plans copy False t.a-b "ADD INDEX (n)"
 must option ddl.build_ahead=yes
 must sql 1 "CREATE TABLE t.shape (id INT PRIMARY KEY, n INT); INSERT INTO t.shape VALUES (0, 0), (5, 5)"
 must ctl_exits 0 1 alter t.shape "MODIFY id INT AUTO_INCREMENT" --method=fenced

@@ -46,20 +46,20 @@ expect "new NOT NULL columns without a default" like_plain "(id INT PRIMARY KEY,
      ADD i INET6 NOT NULL, ADD z SET('x') NOT NULL, ADD m TIME NOT NULL, FORCE" "INSERT INTO @ VALUES (6, 1)"
 expect "a new column with ON UPDATE" like_plain "(id INT PRIMARY KEY, a INT)" "INSERT INTO @ SELECT seq, 1 FROM seq_1_to_5" \
     "ADD c DATETIME ON UPDATE NOW(), FORCE" "UPDATE @ SET a = 2"
-for column in "JSON NOT NULL" "POINT NOT NULL" "DOUBLE DEFAULT (id / 3)" "CHAR(9) DEFAULT MONTHNAME(20200100 + id)"; do
-    BY=fenced expect "a new column that a copy cannot fill: $column" like_plain "(id INT PRIMARY KEY)" "INSERT INTO @ VALUES (1)" \
-        "ADD c $column, FORCE"
+for column in "online:JSON NOT NULL" "online:POINT NOT NULL" "fenced:DOUBLE DEFAULT (id / 3)" "fenced:CHAR(9) DEFAULT MONTHNAME(20200100 + id)"; do
+    BY=${column%%:*} expect "a new column that a copy cannot fill: ${column#*:}" like_plain "(id INT PRIMARY KEY)" "INSERT INTO @ VALUES (1)" \
+        "ADD c ${column#*:}, FORCE"
 done
 BY=fenced expect "conversions that round, or depend on the time zone" like_plain \
     "(id INT PRIMARY KEY, d DECIMAL(8, 3), f DOUBLE, ts TIMESTAMP(3) NULL, e ENUM('a', 'b'), v VARCHAR(9), z DATE)" \
     "INSERT INTO @ SELECT seq, seq / 7, seq / 3, '2020-01-01 12:00:00.5', 1 + seq % 2, CONCAT(seq, ' '), 0 FROM seq_1_to_9" \
     "MODIFY d DECIMAL(8, 1), MODIFY f FLOAT, MODIFY ts DATETIME, MODIFY e ENUM('b', 'c', 'a'), MODIFY v CHAR(3)"
-BY=fenced expect "a TIMESTAMP in the key, in a default and in the partitions" like_plain \
+BY=online expect "a TIMESTAMP in the key, in a default and in the partitions" like_plain \
     "(id INT, at TIMESTAMP, PRIMARY KEY (id, at)) PARTITION BY RANGE (UNIX_TIMESTAMP(at)) (PARTITION p VALUES LESS THAN MAXVALUE)" \
     "INSERT INTO @ VALUES (1, '2020-01-01')" "ADD until TIMESTAMP NOT NULL DEFAULT '2030-01-01 00:00:00', ADD KEY (until)"
 BY=fenced expect "a new AUTO_INCREMENT column" like_plain "(id INT PRIMARY KEY, a INT)" "INSERT INTO @ SELECT seq, 1 FROM seq_1_to_100" \
     "ADD n TINYINT UNSIGNED AUTO_INCREMENT UNIQUE"
-BY=fenced expect "a first primary key" like_plain "(id INT, a INT)" "INSERT INTO @ VALUES (2, 1), (1, 2)" "ADD PRIMARY KEY (id)"
+BY=online expect "a first primary key" like_plain "(id INT, a INT)" "INSERT INTO @ VALUES (2, 1), (1, 2)" "ADD PRIMARY KEY (id)"
 for i in 1 2; do must sql "$i" "SET GLOBAL wsrep_mode = 'REQUIRED_PRIMARY_KEY,STRICT_REPLICATION', GLOBAL innodb_force_primary_key = 1"; done
 expect "a server that demands primary keys" like_plain "(id INT PRIMARY KEY, d DECIMAL(5, 1))" "INSERT INTO @ VALUES (1, 1.5)" "MODIFY d DECIMAL(9, 2)"
 for column in "VARCHAR(9) DEFAULT '😀'" "ENUM('😀', 'x') NOT NULL" "VARBINARY(2) DEFAULT 0xff80" "FLOAT DEFAULT 1234567.8"; do
@@ -196,8 +196,8 @@ expect "nothing is left" nothing_left
 
 must run 1 "CREATE USER owner@'%'$IDENTIFIED; GRANT ALL ON t.* TO owner@'%'; CREATE USER writer@'%'$IDENTIFIED; GRANT INSERT ON t.a TO writer@'%';
     DROP USER IF EXISTS ''@localhost; SET GLOBAL log_bin_trust_function_creators = OFF"
-ALTER_USER=owner alter_launch 1 t.a "MODIFY n BIGINT"
-expect "an account that may not create triggers is refused" alter_ends 4
+ALTER_USER=owner alter_launch 1 t.a "MODIFY n BIGINT" --method=copy
+expect "an account that may not create triggers is refused a copy" alter_ends 4
 must run 1 "SET GLOBAL log_bin_trust_function_creators = ON"
 ALTER_USER=owner must alter_slowly 1 t.a "MODIFY n BIGINT"
 expect "writers need no privilege on the copy" client 2 --user=writer -e "INSERT INTO t.a VALUES (0, 0, '')"

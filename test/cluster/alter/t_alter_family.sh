@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # lockstepctl alter on a table with parents, children and grandchildren, which all nodes write in every order
-# (alter_family.py): the server's statement never has to start again, clients get no error but 1213, and writers to
+# (alter_family.py): clients get no error but 1213, and writers to
 # another table none. ALTER_RUNS (default 12) changes, online and fenced.
 . "$(dirname "$0")/lib.sh"
 . "$(dirname "$0")/ctl.sh"
@@ -13,12 +13,11 @@ changes=("ADD INDEX by_n (n)" FORCE "MODIFY n BIGINT NOT NULL DEFAULT 0, DROP IN
     "ADD INDEX by_s (s)" FORCE "MODIFY n INT NOT NULL DEFAULT 0, DROP INDEX by_s")
 methods=(online online fenced)
 at_once() {
-    ctl_exits 0 $(($1 / 2 % 3 + 1)) alter t.customer "${changes[$1 % 6]}" --method="${methods[$1 % 3]}" || return 1
-    sed -n 's/^Changed/    &/p' "$LS_WORK/ctl.out"
-    ! grep "trying again" "$LS_WORK/ctl.err"
+    ctl_exits 0 $(($1 / 2 % 3 + 1)) alter t.customer "${changes[$1 % 6]}" --method="${methods[$1 % 3]}" &&
+        sed -n 's/^Changed/    &/p' "$LS_WORK/ctl.out"
 }
 for ((run = 0; run < ${ALTER_RUNS:-12}; run++)); do
-    expect "'${changes[run % 6]}' needs one attempt" at_once "$run"
+    expect "'${changes[run % 6]}' succeeds" at_once "$run"
     must family_grows
 done
 

@@ -8,40 +8,34 @@
 . "$(dirname "$0")/alter.sh"
 test_begin
 must cluster_start 1
-must rows_table a 3
-session_open reader 1
+must rows_table a 40
 
 is_taken() { grep -qsE '^ShdPnd:\s0+$' "/proc/${LS_PID[alter]}/status"; }
 # signal_twice FIRST SECOND
 signal_twice() { alter_signal "$1" && wait_until 10 is_taken && alter_signal "$2"; }
-# hold_open CHANGE: the fence stands until the session `reader` commits.
-hold_open() {
-    session reader "BEGIN; SELECT COUNT(*) FROM t.a" >/dev/null && alter_launch 1 t.a "$1" &&
-        wait_until 60 alter_says "keeps the table open" && wait_until 60 is_waiting
-}
-is_waiting() { [ "$(sql 1 "SELECT COUNT(*) FROM information_schema.PROCESSLIST WHERE INFO LIKE 'ALTER TABLE%' AND TIME_MS < 700")" = 1 ]; }
 
-ALTER_UNDER='nohup' must hold_open "MODIFY n FLOAT"
+ALTER_UNDER='nohup' must alter_slowly 1 t.a "MODIFY n BIGINT"
 must signal_twice HUP HUP
-must session reader COMMIT
 expect "under nohup the command goes on" alter_ends 0
-expect "and makes its change" defined 1 t.a 'n. float'
+expect "and makes its change" defined 1 t.a 'n. bigint'
 
+# stopped_by FIRST SECOND: the server is frozen meanwhile, so that the command is still there for the second signal.
+stopped_by() {
+    alter_slowly 1 t.a "MODIFY n INT" && kill -STOP "$(node_pid 1)" || return 1
+    sleep 0.5
+    signal_twice "$@"
+    kill -CONT "$(node_pid 1)" && alter_ends 130
+}
+must rows_table a 1000
+must sql 1 "ALTER TABLE t.a MODIFY n BIGINT"
 for second in HUP TERM; do
-    must hold_open "MODIFY n DOUBLE"
-    must signal_twice HUP "$second"
-    expect "SIGHUP and SIG$second stop the command" alter_ends 130
-    expect "which has ended the change itself" alter_says "The table is unchanged"
-    must session reader COMMIT
-    expect "and leaves no fence" sql 1 "UPDATE t.a SET n = n + 1"
+    expect "SIGHUP and SIG$second stop the command" stopped_by HUP "$second"
+    expect "which says how to go on" alter_says "The table is unchanged"
+    must ctl_exits 0 1 alter t.a --cancel
 done
 
-must hold_open "MODIFY n DOUBLE"
-must signal_twice INT INT
-expect "a second Ctrl-C ends it" alter_ends 130
+expect "a second Ctrl-C ends it" stopped_by INT INT
 expect "at once" eval '! alter_says "stopped altering"'
-must session reader COMMIT
-expect "the cluster lifts that fence" wait_until 60 sql 1 "UPDATE t.a SET n = n + 1"
 
 : >"$LS_WORK/alter.out"
 setsid nohup "$(ctl_program)" --no-defaults --user=app --socket="$(node_dir 1)/sock" status --watch --json \

@@ -49,6 +49,9 @@ must keyless
 expect "or a random column and no key" made "ADD r DOUBLE DEFAULT RAND()"
 expect "with a value for each row" value_is "COUNT(DISTINCT r)" 300
 
+must keyed
+expect "defaults in a list, and one that is no call" made "ADD (a UUID DEFAULT UUID(), b INT DEFAULT CASE WHEN RAND() < 2 THEN 1 END), ADD c INT"
+
 random="ADD u CHAR(36) NOT NULL DEFAULT (UUID()) UNIQUE FIRST, ADD r DOUBLE DEFAULT RAND(), ADD made DATETIME(6) DEFAULT NOW(6)"
 must keyed
 must node_stop 3
@@ -78,7 +81,7 @@ expect "and its old time of change" value_is "SUM(at = '2020-01-01')" "$rows"
 both="$numbers, ADD u UUID NOT NULL DEFAULT UUID()"
 # killed PATTERN COUNT: before that statement.
 killed() { keyless && note_table && alter_until "$1" "$2" 1 t.a "$both" && alter_signal KILL && alter_ends 137 2>/dev/null; }
-for point in "ddl.change.*start,:1" "ddl.change.*made,:1" "^UPDATE:1" "ddl.change.*made,:3" "FOR ALTER.*SET DEFAULT.*DROP COLUMN:1"; do
+for point in "FOR ALTER TABLE:2" "FOR ALTER TABLE:3" "^UPDATE:1" "FOR ALTER.*DROP PRIMARY KEY:1" "FOR ALTER.*SET DEFAULT.*DROP COLUMN:1"; do
     must killed "${point%:*}" "${point##*:}"
     expect "killed before $point, the same command finishes" ctl_exits 0 2 alter t.a "$both"
     expect "with equal nodes" like_plain "$both"

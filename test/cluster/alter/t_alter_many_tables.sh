@@ -35,6 +35,6 @@ done
 must ask 1 "CREATE DATABASE \`é-x\`; CREATE TABLE \`é-x\`.\`k.1\` (id INT PRIMARY KEY, FOREIGN KEY (id) REFERENCES t.a (id));
     CREATE USER plain$IDENTIFIED; GRANT ALL ON *.* TO plain; REVOKE PROCESS ON *.* FROM plain"
 for user in app plain; do
-    expect "a plan as $user" ctl_exits 0 1 alter t.a "MODIFY n FLOAT" --dry-run --user="$user"
-    expect "names a child, whatever it is called" ctl_said "writes to t.a, é-x.k.1 wait"
+    expect "a plan as $user" ctl_exits 0 1 alter t.a "MODIFY n BIGINT" --dry-run --user="$user"
+    expect "names a child, whatever it is called" ctl_said "Not copy: .* from é-x.k.1 to t.a"
 done

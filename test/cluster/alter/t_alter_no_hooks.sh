@@ -1,4 +1,4 @@
-# On a server that cannot build a table ahead, doctor names that guarantee, and lockstepctl alter uses its own means.
+# On a server that cannot build a table ahead, doctor names that guarantee, and lockstepctl alter makes a copy.
 # shellcheck shell=bash source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
 # shellcheck source=test/cluster/ctl.sh
@@ -16,5 +16,5 @@ must rows_table m 100
 must ctl_exits 1 1 doctor --json
 expect "doctor says what is lost" ctl_said "this node lacks .*build-ahead"
 expect "alter adds an index" ctl_exits 0 1 alter t.m "ADD INDEX wanted (n)" --json
-expect "  online, and not by a plain statement" ctl_json "j['method'] == 'online' and not j['built_ahead']"
+expect "  by a copy, and not by a plain statement" ctl_json "j['method'] == 'copy' and not j['blocks_writes']"
 expect "  which is there" has wanted 1

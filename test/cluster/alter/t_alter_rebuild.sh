@@ -17,7 +17,7 @@ row_format() { ask "$1" "SELECT ROW_FORMAT FROM information_schema.TABLES WHERE 
 
 for i in 1 2; do must sql "$i" "SET GLOBAL innodb_default_row_format = compact"; done
 must sql 1 "CREATE DATABASE t; SET innodb_strict_mode = OFF; CREATE TABLE t.a (id INT PRIMARY KEY $(printf ', c%s TEXT' {1..12}));
-    CREATE TABLE t.b (id INT PRIMARY KEY); CREATE TABLE t.c (id INT PRIMARY KEY)"
+    CREATE TABLE t.c (id INT PRIMARY KEY)"
 must values_are '=' Compact "$(row_format 2 c)"
 for i in 1 2; do must sql "$i" "SET GLOBAL innodb_default_row_format = DEFAULT"; done
 
@@ -28,18 +28,6 @@ last=$(status 1 wsrep_last_committed)
 must eventually archived "$last"
 expect "a row that fits only the rebuilt table is restored" \
     exits_with 0 on_node1 restore "$store" --datadir "$LS_WORK/restored" --yes --before $((last + 1))
-
-must alter_until "ddl.change.*start," 2 1 t.b FORCE
-alter_signal KILL
-must alter_ends 137
-expect "a rebuild that was killed half way is finished" ctl_exits 0 2 alter t.b FORCE
-expect_same "on both nodes" "Dynamic Dynamic" "$(row_format 1 b) $(row_format 2 b)"
-
-must alter_until "ddl.change.*start," 2 1 t.b FORCE
-must ctl_exits 0 2 alter t.b --cancel --json
-expect "one that is cancelled is reported as uncertain" ctl_said "only some nodes may have made it"
-alter_signal KILL
-must alter_ends 137
 
 must node_stop 2
 must ctl_exits 0 1 alter t.c FORCE

@@ -1,6 +1,6 @@
 # shellcheck shell=bash
-# An asynchronous replica gets each online or fenced change once: when it moves to another node, when that node logs no
-# updates of other nodes, and after a crash of all nodes in the middle of the change. The replica, node3, is no member.
+# An asynchronous replica gets each online or fenced change once: when it moves to another node, and when that node logs no
+# updates of other nodes. The replica, node3, is no member.
 # shellcheck source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
 # shellcheck source=test/cluster/ctl.sh
@@ -49,12 +49,3 @@ must sql 2 "FLUSH LOCAL BINARY LOGS"
 must ctl_exits 0 2 alter t.a "ADD INDEX by_s (s)" --method=online
 expect_same "a node that logs only its own writes logs the change once" 1 \
     "$(sql 2 "SHOW BINLOG EVENTS IN '$(sql 2 "SHOW MASTER STATUS" | cut -f 1)'" | grep -c "INDEX by_s")"
-
-must node_stop 2
-must alter_until "ddl.change.*made," 1 1 t.a "MODIFY n FLOAT" --connect-timeout=600s
-node_kill 1
-alter_signal KILL
-must alter_ends 137
-must node_start 1 --gtid-domain-id=71
-expect "after a crash, the node ends the change by its table" wait_until 60 log_says 1 "has ended at seqno [0-9]+: it was made"
-expect "and the replica gets it" follows 1

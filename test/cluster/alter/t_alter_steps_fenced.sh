@@ -5,4 +5,4 @@
 . "$(dirname "$0")/alter.sh"
 . "$(dirname "$0")/alter_steps.sh"
 test_begin
-at_each_local_step fenced
+at_each_plain_step fenced

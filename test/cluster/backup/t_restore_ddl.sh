@@ -82,23 +82,18 @@ must sql 1 "UPDATE t.d SET s = 'other'"
 other=$(position)
 must sql 1 "DELETE FROM t.a WHERE id = 50"
 deleted=$(position)
-must alter_until "ddl.change.*made," 1 1 t.a "ADD INDEX (n)" --method online --connect-timeout=600s
 must sql 1 "USE t; INSERT INTO a SELECT seq, seq, REPEAT('m', 40) FROM seq_100_to_200000; DELETE FROM a WHERE id > 110"
-expect "no backup is taken during a change" back_up 4
-must alter_signal CONT
-must alter_ends 0
-must wait_until 300 is_silent status 2 wsrep_schema_change # the large transactions may outlast the command's wait
-# A node that lags goes on reporting its table, so the end need not be the last seqno.
-online=$(sed -n 's/.*The schema change has ended at seqno \([0-9]*\).*/\1/p' "$(node_log 1)" | tail -n 1)
+must ctl_exits 0 1 alter t.a "ADD INDEX (n)" --method online
+online=$(position)
 must ctl_exits 0 1 alter t.a "DROP s, ADD é VARCHAR(9) CHARSET utf8mb4 DEFAULT '😀', ADD made TIMESTAMP DEFAULT NOW(),
     ADD fixed TIMESTAMP DEFAULT '2024-01-01 12:00', ADD local DATETIME DEFAULT NOW(), MODIFY n BIGINT /* $(printf %20000s '') */" --method fenced
 fenced=$(position)
 must sql 1 "INSERT INTO t.a (id, n) VALUES (-1, 1 << 40)"
 must eval "! ctl 1 alter t.d 'ADD UNIQUE (n)' --method fenced >/dev/null 2>&1"
 must ctl_exits 0 2 log --table t.a --seqno "$online" --json
-expect "log lists a change at its end, with its statement" ctl_json "j['ddl'] and j['statements'][0].endswith('ADD INDEX (n)')"
+expect "log lists a change with its statement" ctl_json "j['ddl'] and j['statements'][0].endswith('ADD INDEX (n)')"
 must ctl_exits 0 2 log --table t.d --seqno "$((other + 1))-"
-expect "and neither its other records, nor a change that was not made" ctl_said "No transaction matches"
+expect "and none that was not made" ctl_said "No transaction matches"
 expect "undo refuses a transaction from before it" ctl_exits 4 1 undo "$deleted" --yes
 expect "and names the statement" ctl_said "altered since, at seqno $fenced: ALTER TABLE"
 expect "the change itself cannot be undone" ctl_exits 4 1 undo "$fenced" --yes
@@ -160,12 +155,5 @@ for i in 1 2; do must wait_until 30 test -e "$(node_dir "$i")/data/hold_ddl.reac
 must outage
 expect "DDL that an outage has interrupted" needs_ruling "may have interrupted" --accept
 
-must alter_until "ddl.change.*start," 1 1 t.a "ADD INDEX (made)" --method online --connect-timeout=600s
-for i in 1 2; do must wait_until 30 test -e "$(node_dir "$i")/data/lockstep-change.dat"; done
-must rm "$LS_WORK"/n?/data/lockstep-change.dat # with it, the recovery source would know how the change has ended
-must outage
-alter_signal KILL
-must alter_ends 137
-expect "a change whose nodes have all crashed" needs_ruling "none of its nodes has survived" --skip
 expect "the user's decisions let the restore go on" restores 0 "${rulings[@]}"
 expect "to the cluster's state" equals_cluster

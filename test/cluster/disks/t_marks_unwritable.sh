@@ -37,13 +37,7 @@ must rmdir "$data/lockstep-no-quorum.dat"
 must node_start 2
 
 must node_stop 2
-must rm "$data"/lockstep-*.sst "$data"/lockstep-*.log
-must block lockstep-unchecked.dat
-node_launch 2
-expect "a database without a log does not join unmarked" aborts_with "Cannot record that this database may be from the middle"
-expect "  nor at the next start" grep -q '^uuid: *00000000-' "$data/grastate.dat"
-must unblock lockstep-unchecked.dat
-
+must rm "$data"/lockstep-*.sst "$data"/lockstep-*.log "$data/grastate.dat"
 echo garbage >"$data/lockstep-restored.dat"
 node_launch 2
 expect "an unreadable mark still protects a restored database" aborts_with "An SST would replace a restored database"

@@ -32,5 +32,4 @@ must node_wait 3
 expect "it has the voters' rows" tables_equal "1 2 3" t.a
 expect_same "and their definition" "$(definition 1 t.a)" "$(definition 3 t.a)"
 expect "without an SST" came_back_by_ist 3
-expect "no change is open" no_change_open 1 2 3
 expect "nothing is left" nothing_left 3

@@ -111,11 +111,6 @@ for statement in 'SHOW GLOBAL STATUS' 'SHOW GLOBAL VARIABLES' 'SELECT * FROM inf
     'SELECT * FROM lockstep.conflicts' 'SELECT * FROM lockstep.events'; do
     expect_silent "learns nothing from $statement" found "$MARKERS|shop" as_tenant "$statement"
 done
-must gcc -shared -fPIC -o "$LS_WORK/db1/home/kill_at.so" "$LS_ROOT/test/cluster/kill_at.c"
-must query 1 "CREATE TABLE shop.${TABLE}_2 (id INT PRIMARY KEY, n INT)"
-must killed_at 1 'query .*ddl.change.*start,' alter "shop.${TABLE}_2" "ADD INDEX (n)" --method online --yes
-expect_silent "nor from an open schema change" found "$MARKERS|shop" as_tenant "SHOW STATUS LIKE 'wsrep_schema_change'"
-must wait_until 120 eval "[ -z \"\$(status_of 1 wsrep_schema_change)\" ]"
 must query 1 "GRANT PROCESS ON *.* TO other@localhost"
 expect_same "  until it has PROCESS" "$TABLE" "$(found $TABLE as_tenant 'SELECT * FROM lockstep.conflicts')"
 

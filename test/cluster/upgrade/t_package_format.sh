@@ -4,6 +4,8 @@
 . "$(dirname "$0")/lib.sh"
 # shellcheck source=test/cluster/ctl.sh
 . "$(dirname "$0")/ctl.sh"
+# shellcheck source=test/cluster/package.sh
+. "$(dirname "$0")/package.sh"
 profile_without log_key "the oldest release has no such option"
 script=$LS_ROOT/debian/lockstep.preinst
 without_read_wait
@@ -11,13 +13,6 @@ test_begin
 expect_same "the script has the lowest format of the source" \
     "$(awk '$2 == "LS_RECORD_FORMAT_LOWEST" { print $3 }' "$LS_ROOT/gcomm/core/config.h")" "$(grep -oP '^LOWEST=\K\d+' "$script")"
 
-# check_beside PID...: runs the script as dpkg does, on a machine that has only these processes.
-check_beside() {
-    # shellcheck disable=SC2016 # for the inner shell
-    unshare --mount sh -ec 'script=$1 proc=$2; shift 2; mount -t tmpfs none "$proc"
-        for pid; do mkdir "$proc/$pid"; mount --bind "/proc/$pid" "$proc/$pid"; done
-        mount --rbind "$proc" /proc; exec "$script" upgrade' - "$script" "$LS_WORK/proc" "$@"
-}
 refuses() { exits_with 1 check_beside "${@:2}" && ctl_said "runs at cluster format $1," && ctl_said "stop all nodes" && ctl_said "0.8.0.*upgrade-format"; }
 # start_release COMMIT ARG...
 start_release() {
@@ -25,7 +20,6 @@ start_release() {
         node_start 1 "--wsrep-provider=$LS_WORK/$1.so" "${@:2}"
 }
 must with_plugin
-must mkdir "$LS_WORK/proc"
 NODES=1
 expect "a machine without a node passes" check_beside $$
 

@@ -39,8 +39,6 @@ static void unknown_texts_are_hidden(void **state)
     check("lockstep_event_row_00", "{\"kind\":\"ddl\",\"text\":\"shop.item differs\"}",
           "{\"kind\":\"ddl\",\"text\":\"(hidden)\"}");
     check("wsrep_dbug_option", "fenced by ann@localhost", "fenced by (hidden)");
-    check("wsrep_schema_change", "{\"schema\":\"shop\",\"method\":\"online\",\"member\":true}",
-          "{\"schema\":\"(hidden)\",\"method\":\"online\",\"member\":true}");
 }
 
 static void counts_stay(void **state)

@@ -51,7 +51,7 @@ static int setup(void **state)
     assert_int_equal(mkdir("shop", 0700), 0);
     put("shop/orders.ibd", "old orders");
     put("ibdata1", "old system");
-    put("lockstep-unchecked.dat", "mark");
+    put("lockstep-differs.dat", "mark");
     put("lockstep-00000001.sst", "log");
     put("error.log", "started");
     put("grastate.dat", BEFORE);
@@ -77,7 +77,7 @@ static void begin_sst(void)
 static void wipe(void)
 {
     assert_int_equal(mkdir(".sst", 0700), 0);
-    assert_int_equal(unlink("lockstep-unchecked.dat"), 0);
+    assert_int_equal(unlink("lockstep-differs.dat"), 0);
 }
 
 static void settle(enum ls_kept_action wanted)
@@ -107,7 +107,7 @@ static void test_put_back_over_the_donors_files(void **state)
     settle(LS_KEPT_PUT_BACK);
     check_file("shop/orders.ibd", "old orders");
     check_file("ibdata1", "old system");
-    check_file("lockstep-unchecked.dat", "mark");
+    check_file("lockstep-differs.dat", "mark");
     check_file("grastate.dat", BEFORE);
     check_file("lockstep-00000001.sst", "log");
     check_file("notes.txt", "the operator's");

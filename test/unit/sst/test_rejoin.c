@@ -107,7 +107,7 @@ static void test_each_veto_alone(void **state)
     } cases[] = {
         {&f.storage_open, "has opened"},     {&f.irreplaceable, "recovery source"},
         {&f.failed_before, "not completed"}, {&f.mismatch, "mismatch"},
-        {&f.has_donor, "no donor"},          {&f.change_open, "schema change"},
+        {&f.has_donor, "no donor"},
     };
 
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {

@@ -3,10 +3,9 @@
 
 #include "gcomm/options/option_table.h"
 #include "plugin/ctl/cluster/facts.h"
-#include "plugin/ctl/cmd/alter/defaults.h"
-#include "plugin/ctl/cmd/alter/related_tables.h"
 #include "plugin/ctl/cmd/alter/steps.h"
 #include "plugin/ctl/compare/definitions.h"
+#include "plugin/ctl/schema/foreign_keys.h"
 #include "plugin/problems/server.h"
 #include "plugin/records/build_rule.h"
 #include "plugin/sql/buildable.h"
@@ -28,14 +27,12 @@ static bool has(const char *text, const char *pattern)
     return ls_lexer_seek(&s, pattern);
 }
 
-/* A statement that locks its table for the build would break the plan's word on who waits. */
-static bool text_allows(const struct ls_alter_run *r)
+static struct ls_buildable kind_of(const struct ls_alter_run *r)
 {
     LS_AUTO char *sql =
         ls_ctl_format("ALTER TABLE %s %s", r->quoted.text, ls_ctl_buf_text(&r->change.text));
-    const struct ls_buildable kind = ls_buildable_of(&(struct ls_sql_text){sql, strlen(sql), 0});
 
-    return kind.is_of_kind && kind.obstacle == NULL && !kind.locks_table;
+    return ls_buildable_of(&(struct ls_sql_text){sql, strlen(sql), 0});
 }
 
 /* InnoDB's estimate can be far too low. The size of the file needs the PROCESS privilege. */
@@ -52,20 +49,21 @@ static int64_t size_of(struct ls_alter_run *r, const struct ls_alter_table *t)
     return size > 0 ? size : 0; /* an unknown size must not count as large */
 }
 
-static bool origin_allows(struct ls_alter_run *r, const struct ls_alter_table *t,
-                          bool rests_on_rows)
+static struct ls_build_origin_facts origin_facts(struct ls_alter_run *r,
+                                                 const struct ls_alter_table *t)
 {
     LS_AUTO char *is_on = option_of(r->node, "ddl.build_ahead");
     LS_AUTO char *min_size = option_of(r->node, "ddl.build_min_size");
     struct ls_build_origin_facts facts = {
         .size = size_of(r, t),
-        .rests_on_rows = rests_on_rows,
         .has_partitions = r->change.partitions || has(t->definition, "PARTITION BY"),
         .format = (unsigned)ls_ctl_status_number(r->node, "lockstep_format", 0)};
 
-    return ls_option_parse_bool(is_on, &facts.is_on) &&
-           ls_option_parse_size(min_size, &facts.min_size) &&
-           ls_build_origin_obstacle(&facts) == NULL;
+    if (!ls_option_parse_bool(is_on, &facts.is_on) ||
+        !ls_option_parse_size(min_size, &facts.min_size)) {
+        facts.is_on = false;
+    }
+    return facts;
 }
 
 static bool has_guarantee(const struct ls_ctl_node *n, const char *name)
@@ -76,16 +74,16 @@ static bool has_guarantee(const struct ls_ctl_node *n, const char *name)
 }
 
 /* Another node's SST does not count, because no commit waits for a donor or a joiner. */
-static bool node_allows(const struct ls_alter_run *r, const struct ls_ctl_node *n,
-                        const struct ls_alter_table *t)
+static const char *node_obstacle(const struct ls_alter_run *r, const struct ls_ctl_node *n,
+                                 const struct ls_alter_table *t)
 {
     return ls_build_node_obstacle(&(struct ls_build_node_facts){
-               .has_hooks = has_guarantee(n, "build-ahead"),
-               .has_binlog = strcmp(ls_ctl_variable(n, "log_bin"), "ON") == 0,
-               .has_binlog_hook = has_guarantee(n, "binlog"),
-               .is_in_sst = n == r->node && !ls_ctl_is_synced(n),
-               .is_innodb = strcmp(t->engine, "InnoDB") == 0,
-               .db = r->db}) == NULL;
+        .has_hooks = has_guarantee(n, "build-ahead"),
+        .has_binlog = strcmp(ls_ctl_variable(n, "log_bin"), "ON") == 0,
+        .has_binlog_hook = has_guarantee(n, "binlog"),
+        .is_in_sst = n == r->node && !ls_ctl_is_synced(n),
+        .is_innodb = strcmp(t->engine, "InnoDB") == 0,
+        .db = r->db});
 }
 
 /* A node of another series, or with its own algorithm, takes other locks than the empty copy has
@@ -96,46 +94,74 @@ static bool locks_as_tried(const struct ls_alter_run *r, const struct ls_ctl_nod
            ls_verify_same_series(r->node, n);
 }
 
-bool ls_alter_ahead_may_build(struct ls_alter_run *r, const struct ls_alter_table *t)
+struct ls_alter_ahead ls_alter_ahead_begin(struct ls_alter_run *r, const struct ls_alter_table *t)
 {
+    const struct ls_build_origin_facts origin = origin_facts(r, t);
+    const struct ls_buildable kind = kind_of(r);
+    struct ls_alter_ahead a = {.obstacle = ls_build_origin_obstacle(&origin),
+                               .is_small = origin.size < origin.min_size,
+                               .locks_as_tried = !kind.locks_table};
+
     LS_EACH_NODE (n, &r->cluster) {
-        if (n->mysql != NULL && (!node_allows(r, n, t) || !locks_as_tried(r, n))) {
-            return false;
+        if (n->mysql != NULL) {
+            a.obstacle = a.obstacle != NULL ? a.obstacle : node_obstacle(r, n, t);
+            a.locks_as_tried = a.locks_as_tried && locks_as_tried(r, n);
         }
     }
-    /* The steps of a change, and one that is open, use the command's own means. */
-    return r->change.step_of == NULL && ls_ctl_status(r->node, "wsrep_schema_change")[0] != '{' &&
-           text_allows(r) && origin_allows(r, t, false);
+    a.obstacle = a.obstacle != NULL ? a.obstacle : kind.obstacle;
+    return a;
 }
 
-/* Whether each node would give the rows other values, which only the empty copy shows. */
-static bool fills_unequally(const struct ls_alter_run *r, const struct ls_alter_plan *p)
+static void add_table(json_t *tables, const char *db, const char *table)
 {
-    const char *clock = ls_ctl_variable(r->node, "secure_timestamp");
+    json_auto_t *pair = json_pack("[oo]", ls_ctl_json_text(db), ls_ctl_json_text(table));
 
-    return ls_alter_steps_needed(p) ||
-           (ls_alter_has_column(&p->changed, ls_alter_takes_time) &&
-            (strcmp(clock, "YES") == 0 || strcmp(clock, "REPLICATION") == 0));
+    LS_EACH_JSON (item, tables) {
+        if (json_equal(item, pair)) {
+            return;
+        }
+    }
+    json_array_append(tables, pair);
 }
 
-/* The server checks a new foreign key only in a copy, and a copy locks all parents. The
- * provider keeps writers out of a partitioned table that is copied. */
+/* The new ones, and those that it has. */
+static bool add_parents(struct ls_alter_run *r, json_t *tables)
+{
+    json_auto_t *keys = ls_alter_foreign_keys(r);
+
+    LS_EACH_JSON (named, r->change.parents) {
+        const char *first = json_string_value(json_array_get(named, 0));
+        const char *second = json_string_value(json_array_get(named, 1));
+        add_table(tables, second != NULL ? first : r->db, second != NULL ? second : first);
+    }
+    LS_EACH_JSON (key, keys) {
+        if (ls_foreign_key_has(key, LS_KEY_CHILD, r->db, r->table)) {
+            add_table(tables, ls_foreign_key_db(key, LS_KEY_PARENT),
+                      ls_foreign_key_table(key, LS_KEY_PARENT));
+        }
+    }
+    return keys != NULL;
+}
+
+/* The server checks a new foreign key only in a copy, and a copy locks all parents. The step that
+ * takes a column's values from its helper is a copy too. The provider keeps writers out of a
+ * partitioned table that is copied. */
 bool ls_alter_ahead_plan(struct ls_alter_run *r, struct ls_alter_plan *p)
 {
     struct ls_alter_ahead *a = &p->ahead;
-    bool has_parents = json_array_size(r->change.parents) > 0;
+    const bool adds_parents = json_array_size(r->change.parents) > 0;
+    const bool is_known = a->locks_as_tried && !ls_alter_steps_needed(p);
 
-    if (!a->may_build || !origin_allows(r, &p->original, fills_unequally(r, p))) {
+    if (a->obstacle == NULL && ls_alter_steps_add_key(p)) {
+        a->obstacle = "it numbers the rows of a table without a key";
+    }
+    a->in_place = a->in_place && is_known && !adds_parents;
+    a->copies_online = a->copies_online && is_known && !adds_parents &&
+                       !has(p->original.definition, "FOREIGN KEY|PARTITION BY");
+    if (a->in_place ? p->without_lock : a->copies_online) {
         return true;
     }
-    a->in_place = a->in_place && !has_parents;
-    has_parents = has_parents || has(p->original.definition, "FOREIGN KEY");
-    a->copies_online = a->copies_online && !has(p->original.definition, "PARTITION BY");
-    if (a->in_place ? p->without_lock : a->copies_online && !has_parents) {
-        a->method = LS_ALTER_BY_ONLINE;
-        return true;
-    }
-    a->method = LS_ALTER_BY_FENCE;
-    a->locked = ls_alter_related_locked(r, !a->in_place);
-    return a->locked != NULL;
+    a->locked = json_array();
+    add_table(a->locked, r->db, r->table);
+    return a->in_place || add_parents(r, a->locked);
 }

@@ -9,7 +9,6 @@
 #include "plugin/ctl/cmd/alter/checks.h"
 #include "plugin/ctl/cmd/alter/method.h"
 #include "plugin/ctl/cmd/alter/nodes.h"
-#include "plugin/ctl/cmd/alter/on_each_node.h"
 #include "plugin/ctl/cmd/alter/plain.h"
 #include "plugin/ctl/cmd/alter/shadow.h"
 #include "plugin/ctl/cmd/alter/steps.h"
@@ -22,8 +21,6 @@
 #include <strings.h>
 
 #define CHUNK_US 40000
-#define ONLINE_PLAN                                                                                \
-    "Method: online. Applications go on writing, with a short wait at the start and at the end"
 
 static bool cancel;
 static const char *method;
@@ -52,7 +49,6 @@ struct alter {
     struct ls_alter_job job;
     struct ls_alter_plain plain;
     struct ls_alter_copy copy;
-    struct ls_alter_local local;
     struct ls_alter_steps steps;
     enum ls_alter_method only; /* --method */
     bool remains;              /* an earlier run has left objects, and they are still there */
@@ -60,6 +56,7 @@ struct alter {
     bool resumed;              /* an earlier run's */
     bool changed;              /* the table has the new definition */
     bool in_doubt;             /* or may have */
+    bool blocks;               /* a statement of the plan stops all writes */
     bool met_build;            /* --cancel has found a plain statement */
     int64_t began_us;
 };
@@ -233,6 +230,7 @@ static bool run_copy(struct alter *a)
                                      .chunk_us = chunk_us,
                                      .chunk_rows = chunk_rows,
                                      .pause_us = pause_us};
+    a->blocks = false;
     if (!can_resume(a, &a->resumed) || !check(a)) {
         return false;
     }
@@ -246,135 +244,94 @@ static bool run_copy(struct alter *a)
     return ok && ls_alter_shadow_remove(&a->job, true);
 }
 
-static void add_names(struct ls_ctl_buf *out, const json_t *tables, size_t from, size_t to)
+static void print_waits(const struct ls_alter_plan *p)
 {
-    for (size_t i = from; i < to; i++) {
-        const json_t *pair = json_array_get(tables, i);
-        ls_ctl_buf_add(out, "%s%s.%s", i > from ? ", " : "",
+    const char *name = ls_alter_method_name(p->method);
+    LS_AUTO_BUF struct ls_ctl_buf names = {};
+
+    LS_EACH_JSON (pair, p->ahead.locked) {
+        ls_ctl_buf_add(&names, "%s%s.%s", names.size > 0 ? ", " : "",
                        json_string_value(json_array_get(pair, 0)),
                        json_string_value(json_array_get(pair, 1)));
     }
-}
-
-static void print_fence(const struct ls_alter_related *related)
-{
-    size_t count = json_array_size(related->affected);
-    LS_AUTO_BUF struct ls_ctl_buf text = {};
-
-    add_names(&text, related->affected, 0, related->fenced);
-    ls_ctl_buf_add(&text, " wait or get a deadlock error (1213). So do writes ");
-    if (count > related->fenced) {
-        ls_ctl_buf_add(&text, "to ");
-        add_names(&text, related->affected, related->fenced, count);
-        ls_ctl_buf_add(&text, " that reach them through a foreign key, and those ");
+    if (p->ahead.is_small) {
+        ls_ctl_say(LS_CTL_PLAIN,
+                   "Method: %s. The table is smaller than ddl.build_min_size, so all writes on all "
+                   "nodes wait for the statement",
+                   name);
+    } else if (p->ahead.obstacle != NULL) {
+        ls_ctl_say(LS_CTL_WARN,
+                   "Method: %s. It blocks all writes on all nodes until it ends, and cannot be "
+                   "cancelled. The table is not built ahead because %s",
+                   name, p->ahead.obstacle);
+    } else if (p->ahead.locked != NULL) {
+        ls_ctl_say(LS_CTL_WARN,
+                   "Method: %s. Until it ends, writes to %s may have to wait. So may those that "
+                   "reach them through a foreign key or a trigger. Reads, and all other writes, go "
+                   "on",
+                   name, names.text);
+    } else {
+        ls_ctl_say(LS_CTL_PLAIN,
+                   "Method: %s. Applications go on writing, with a short wait at the start and at "
+                   "the end",
+                   name);
     }
-    ls_ctl_say(LS_CTL_WARN,
-               "Method: fenced. Until it ends, writes to %swhose triggers write to them. Reads, "
-               "and all other writes, go on",
-               text.text);
 }
 
-static void print_local_plan(const struct alter *a)
+/* pt-online-schema-change copies the rows by a key, and gives no column random values. */
+static bool other_tool_serves(const struct ls_alter_plan *p)
+{
+    return !p->ahead.is_small && (p->ahead.obstacle != NULL || p->ahead.locked != NULL) &&
+           !p->in_steps && ls_alter_has_primary_key(&p->original);
+}
+
+static void print_plain_plan(const struct alter *a)
 {
     const struct ls_alter_plan *p = &a->plan;
 
-    ls_ctl_say(LS_CTL_BOLD, "%s.%s is altered on every node at once: about %" PRId64 " rows, %s",
-               a->run.db, a->run.table, p->original.rows, ls_ctl_bytes(p->original.bytes).text);
+    ls_ctl_say(LS_CTL_BOLD, "%s.%s is %s: about %" PRId64 " rows, %s", a->run.db, a->run.table,
+               p->in_steps                 ? "changed by several ALTER TABLE statements"
+               : p->ahead.obstacle == NULL ? "built ahead by a plain ALTER TABLE"
+                                           : "changed by a plain ALTER TABLE",
+               p->original.rows, ls_ctl_bytes(p->original.bytes).text);
     print_columns(p);
-    if (p->method == LS_ALTER_BY_ONLINE) {
-        ls_ctl_say(LS_CTL_PLAIN, ONLINE_PLAN);
-    } else {
-        print_fence(&a->local.related);
-        ls_ctl_say(LS_CTL_PLAIN, "%s", ls_ctl_buf_text(&p->passed_over));
+    print_waits(p);
+    if (p->passed_over.size > 0) {
+        ls_ctl_say(LS_CTL_PLAIN, "%s", p->passed_over.text);
+    }
+    if (other_tool_serves(p)) {
+        ls_ctl_say(LS_CTL_PLAIN, "If writes cannot wait, use pt-online-schema-change, which also "
+                                 "copies tables with foreign keys or triggers");
     }
     if (p->in_steps) {
         ls_ctl_say(LS_CTL_PLAIN,
                    "One statement would give each node other values, so the change is made in "
                    "steps, with invisible helper columns. The table is rebuilt %s",
-                   ls_alter_steps_add_key(p) ? "three times, each behind that fence"
+                   ls_alter_steps_add_key(p) ? "three times"
                                              : "once, after UPDATEs have filled them");
-    }
-    ls_ctl_say(LS_CTL_PLAIN, "A node that is down makes the change in its IST. One that restarts "
-                             "meanwhile will need an SST");
-}
-
-static bool run_local(struct alter *a)
-{
-    struct ls_alter_run *r = &a->run;
-
-    if (!ls_alter_check_before(r, &a->plan, ls_alter_space_needed(&a->plan)) ||
-        !ls_alter_related_find(r, &a->local.related) ||
-        !ls_alter_local_check_fence(&a->local, &a->plan)) {
-        return false;
-    }
-    if (r->change.step_of == NULL) {
-        print_local_plan(a);
-    }
-    return ls_ctl_common.dry_run || ((!a->remains || remove_earlier(a, true)) &&
-                                     (a->plan.in_steps ? ls_alter_steps_make(&a->steps)
-                                                       : ls_alter_local_make(&a->local, &a->plan)));
-}
-
-static void print_ahead_plan(const struct alter *a)
-{
-    const struct ls_alter_plan *p = &a->plan;
-    LS_AUTO_BUF struct ls_ctl_buf names = {};
-
-    ls_ctl_say(LS_CTL_BOLD,
-               "%s.%s is built ahead by a plain ALTER TABLE: about %" PRId64 " rows, %s", a->run.db,
-               a->run.table, p->original.rows, ls_ctl_bytes(p->original.bytes).text);
-    print_columns(p);
-    if (p->method == LS_ALTER_BY_ONLINE) {
-        ls_ctl_say(LS_CTL_PLAIN, ONLINE_PLAN);
-    } else {
-        add_names(&names, p->ahead.locked, 0, json_array_size(p->ahead.locked));
-        ls_ctl_say(
-            LS_CTL_WARN,
-            "Method: fenced. Until it ends, writes to %s may have to wait. So may those that reach "
-            "them through a foreign key or a trigger. Reads, and all other writes, go on",
-            names.text);
-        ls_ctl_say(LS_CTL_PLAIN, "%s", ls_ctl_buf_text(&p->passed_over));
     }
     ls_ctl_say(LS_CTL_PLAIN,
                "A node that is down or restarts meanwhile executes the whole statement afterwards");
 }
 
-static bool run_ahead(struct alter *a)
+static bool run_statements(struct alter *a)
 {
-    if (!ls_alter_check_before(&a->run, &a->plan, ls_alter_space_needed(&a->plan))) {
+    const struct ls_alter_plan *p = &a->plan;
+
+    if (!ls_alter_check_before(&a->run, p, ls_alter_space_needed(p))) {
         return false;
     }
-    print_ahead_plan(a);
-    return ls_ctl_common.dry_run || run_plain(a);
-}
-
-/* The provider has an open change of this table. */
-static bool take_over_local(struct alter *a, const struct ls_alter_open *open)
-{
-    struct ls_alter_run *r = &a->run;
-
-    a->plan.method = open->fenced ? LS_ALTER_BY_FENCE : LS_ALTER_BY_ONLINE;
+    if (a->run.change.step_of == NULL) {
+        print_plain_plan(a);
+    } else if (p->ahead.obstacle != NULL && !a->blocks) {
+        print_waits(p);
+    }
+    a->blocks = (a->blocks && a->run.change.step_of != NULL) || p->ahead.obstacle != NULL;
     if (ls_ctl_common.dry_run) {
-        a->local.open = true;
-        ls_ctl_say(LS_CTL_WARN,
-                   "Another run is altering %s.%s, or has left its change open, which would be %s",
-                   r->db, r->table, cancel ? "ended" : "finished");
         return true;
     }
-    if (!cancel) {
-        a->resumed = true;
-        return ls_alter_local_resume(&a->local);
-    }
-    if (!ls_alter_local_cancel(&a->local)) {
-        return false;
-    }
-    ls_ctl_say(LS_CTL_PLAIN, "Ended the open change: %s",
-               a->local.changed ? "it had been made already, so it stands"
-                                : "the definition is unchanged");
-    if (!a->local.changed) {
-        ls_ctl_warn("if it was a plain rebuild, only some nodes may have made it: run it again");
-    }
-    return true;
+    return p->in_steps ? (!a->remains || remove_earlier(a, true)) && ls_alter_steps_make(&a->steps)
+                       : run_plain(a);
 }
 
 /* The options of a copy ask for one, and so does an earlier copy that could be resumed. */
@@ -392,9 +349,7 @@ static bool run_slow(struct alter *a)
            (a->plan.method != LS_ALTER_BY_COPY || (a->job.owned && is_resumable(&a->job)) ||
             ls_alter_nodes_may_copy(&a->run)) &&
            (ls_ctl_common.dry_run || !a->plan.super || ls_alter_plan_tidy(&a->run)) &&
-           (a->plan.ahead.is_chosen              ? run_ahead(a)
-            : a->plan.method == LS_ALTER_BY_COPY ? run_copy(a)
-                                                 : run_local(a));
+           (a->plan.method == LS_ALTER_BY_COPY ? run_copy(a) : run_statements(a));
 }
 
 /* Makes the run's change, which may be one of several steps. If the table refuses a plain statement
@@ -404,8 +359,6 @@ static bool make(void *alter)
     struct alter *a = alter;
     struct ls_alter_run *r = &a->run;
 
-    ls_alter_local_free(&a->local);
-    a->local = (struct ls_alter_local){.run = r};
     ls_alter_plan_free(&a->plan);
     json_decref(a->plain.not_compared);
     a->plain = (struct ls_alter_plain){};
@@ -446,28 +399,8 @@ static bool work(struct alter *a)
     if (!ls_alter_begin(r) || !ls_alter_nodes_refresh(r) || !meet_build(a)) {
         return false;
     }
-    struct ls_alter_open open = ls_alter_open_of(r, r->node);
-    if (open.seqno != 0 && open.ours) {
-        if (!take_over_local(a, &open) || ls_ctl_common.dry_run) {
-            return r->end == LS_ALTER_GOING;
-        }
-        bool is_step = a->local.asked != 0 && a->local.asked != a->local.change;
-        if (!is_step && (cancel || a->local.changed)) {
-            return true; /* even if the run's own node has left */
-        }
-        if (!ls_alter_nodes_refresh(r)) {
-            return false;
-        }
-    }
     if (!ls_alter_steps_find(&a->steps) || a->steps.remains) {
         return r->end == LS_ALTER_GOING && take_over_steps(a);
-    }
-    if (a->local.began && (cancel || a->local.changed)) {
-        return true;
-    }
-    if (a->local.began) {
-        ls_ctl_say(LS_CTL_PLAIN, "The change of an earlier run has ended; starting again");
-        a->resumed = false;
     }
     if (!ls_alter_job_has_remains(r, &a->remains)) {
         return false;
@@ -537,11 +470,6 @@ static void clean_up(struct alter *a)
         a->changed = j->phase == LS_ALTER_DONE;
         a->in_doubt = j->phase == LS_ALTER_SWAP;
     }
-    if (a->local.began || a->local.open) {
-        a->remains = a->local.open;
-        a->changed = a->local.changed;
-        a->in_doubt = a->local.began && a->local.open;
-    }
     if (a->steps.began) {
         a->plan.method = LS_ALTER_BY_FENCE;
         a->remains = a->steps.remains;
@@ -562,21 +490,11 @@ static const char *state_text(const struct alter *a)
                    : "The table is usable, but may have helper columns. Run the same command "
                      "again, on any node, to finish, or with --cancel to remove them";
     }
-    if (a->local.began && a->local.open && a->local.settles) {
-        return "The cluster ends the change by itself once its statements have ended: all nodes "
-               "get "
-               "it if one has made it. Run the same command again to wait for that, or with "
-               "--cancel to end it now";
-    }
-    if (a->local.began && a->local.open) {
-        return "The change is still open, unless another run has ended it. Run the same command "
-               "again, on any node, to finish it, or with --cancel to end it";
-    }
     if (a->plain.began && a->in_doubt && !a->plain.unequal) {
         return "The statement may still be running: see lockstepctl status, then check SHOW CREATE "
                "TABLE";
     }
-    if ((a->local.began || (a->plain.began && !a->in_doubt)) && !a->changed) {
+    if (a->plain.began && !a->in_doubt && !a->changed) {
         return "The table is unchanged";
     }
     if (a->changed) {
@@ -607,9 +525,8 @@ static enum ls_ctl_exit exit_code(const struct alter *a)
     case LS_ALTER_STOPPED:
         return LS_CTL_STOPPED;
     case LS_ALTER_IMPOSSIBLE:
-        return a->began || a->local.began || a->steps.began || a->plain.began || a->plain.unequal
-                   ? LS_CTL_PROBLEM
-                   : LS_CTL_FAILED;
+        return a->began || a->steps.began || a->plain.began || a->plain.unequal ? LS_CTL_PROBLEM
+                                                                                : LS_CTL_FAILED;
     default:
         return LS_CTL_FAILED;
     }
@@ -619,6 +536,8 @@ static enum ls_ctl_exit report(const struct alter *a)
 {
     const struct ls_alter_run *r = &a->run;
     int64_t took_us = ls_clock_us() - a->began_us;
+    const bool is_built_ahead =
+        ls_alter_plan_is_plain(&a->plan) && !a->blocks && !a->plan.in_steps && !a->steps.began;
 
     if (r->end != LS_ALTER_GOING) {
         (void)ls_ctl_fail(exit_code(a), "%s %s.%s: %s. %s",
@@ -627,21 +546,21 @@ static enum ls_ctl_exit report(const struct alter *a)
     } else if (a->changed && a->began) {
         ls_ctl_say(LS_CTL_GOOD, "Changed %s.%s in %s: %" PRId64 " rows", r->db, r->table,
                    ls_ctl_duration(took_us).text, a->copy.compared);
-    } else if (a->changed && (a->local.began || a->steps.began || a->plain.began)) {
+    } else if (a->changed && (a->steps.began || a->plain.began)) {
         ls_ctl_say(LS_CTL_GOOD, "Changed %s.%s in %s", r->db, r->table,
                    ls_ctl_duration(took_us).text);
     } else if (a->changed && a->plan.method == LS_ALTER_BY_INSTANT) {
         ls_ctl_say(LS_CTL_GOOD, "Changed %s.%s instantly", r->db, r->table);
     }
     ls_ctl_print_json(
-        json_pack("{s:o, s:o, s:o, s:o, s:b, s:b, s:b, s:I, s:f, s:O*, s:o*}", "schema",
+        json_pack("{s:o, s:o, s:o, s:o, s:b, s:b, s:b, s:b, s:I, s:f, s:O*, s:o*}", "schema",
                   ls_ctl_json_text(r->db), "table", ls_ctl_json_text(r->table), "method",
                   ls_ctl_json_text(ls_alter_method_name(a->plan.method)), "changed",
                   a->in_doubt ? json_null() : json_boolean(a->changed), "resumed", a->resumed,
-                  "unfinished", a->remains, "built_ahead", a->plan.ahead.is_chosen, "copied_rows",
-                  (json_int_t)a->copy.copied, "seconds", (double)(took_us - took_us % 1000) / 1e6,
-                  "not_compared", a->plain.not_compared, "error",
-                  r->end != LS_ALTER_GOING ? ls_ctl_json_text(r->why.text) : NULL));
+                  "unfinished", a->remains, "built_ahead", is_built_ahead, "blocks_writes",
+                  a->blocks, "copied_rows", (json_int_t)a->copy.copied, "seconds",
+                  (double)(took_us - took_us % 1000) / 1e6, "not_compared", a->plain.not_compared,
+                  "error", r->end != LS_ALTER_GOING ? ls_ctl_json_text(r->why.text) : NULL));
     return exit_code(a);
 }
 
@@ -688,7 +607,6 @@ static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
     struct ls_alter_run *r = &a->run;
     enum ls_ctl_exit code = read_arguments(a, arguments);
 
-    a->local.run = r;
     a->steps = (struct ls_alter_steps){.run = r, .make = make, .ctx = a};
     a->began_us = ls_clock_us();
     if (code == LS_CTL_OK) {
@@ -707,7 +625,6 @@ static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
         ls_ctl_cluster_close(&r->cluster);
     }
     json_decref(a->plain.not_compared);
-    ls_alter_local_free(&a->local);
     ls_alter_plan_free(&a->plan);
     ls_alter_run_free(r);
     return code;
@@ -723,14 +640,15 @@ const struct ls_ctl_command ls_ctl_alter_command = {
         "CHANGE is what follows the table's name in `ALTER TABLE`. The command takes the first "
         "method that gives that statement's result. `instant` and `online` let writes go on, and "
         "so does `copy`, which fills a shadow table and repeats every write there by triggers. "
-        "With `fenced`, writes to this table and to those that foreign keys tie to it wait or get "
-        "error 1213. The options of a copy put that method first. Where the cluster can build the "
-        "table ahead, an online or fenced change is a plain statement, and the JSON has "
-        "`built_ahead` true. The command asks no question; `--dry-run` prints the method and what "
-        "applications will notice.\n\n"
+        "With `fenced`, writes to this table and its parents may wait. The options of a copy put "
+        "that method first. An online or fenced change is a plain statement. The JSON has "
+        "`built_ahead` true if the cluster builds its table ahead, and `blocks_writes` true if all "
+        "writes on all nodes wait for it. The command asks no question; `--dry-run` prints the "
+        "method and what applications will notice.\n\n"
         "    lockstepctl alter shop.item \"MODIFY price DECIMAL(12,2), ADD INDEX (price)\"\n\n"
-        "An interruption leaves the table whole, and lifts a fence. Ctrl-C cancels a plain "
-        "statement; for any other change, repeat the command on any node. One run at a time works "
+        "An interruption leaves the table whole. Ctrl-C cancels a statement that is built "
+        "ahead; for a copy or a change in steps, repeat the command on any node. One run at a time "
+        "works "
         "on a table.\n\n"
         "It exits with 1 if the change failed and left the table as it was, or if the nodes differ "
         "after a plain statement.",

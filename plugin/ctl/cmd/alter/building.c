@@ -110,6 +110,12 @@ enum ls_alter_built ls_alter_building_run(struct ls_alter_run *r, const char *sq
     if (s.succeeded) {
         return LS_ALTER_BUILT;
     }
+    if (n->mysql != NULL && n->error_number == ER_QUERY_INTERRUPTED) {
+        /* An applier takes over a statement that is not held, if the kill comes before its turn. */
+        LS_AUTO char *after = reach_origin(r, watcher) ? definition_on(r, watcher) : NULL;
+        return after != NULL && strcmp(before, after) == 0 ? LS_ALTER_NOT_BUILT
+                                                           : LS_ALTER_MAYBE_BUILT;
+    }
     bool is_unchanged = n->mysql == NULL
                             ? ls_ctl_interrupted() && ends_unchanged(r, watcher, before)
                             : !ls_alter_undecided(n) && n->error_number != ER_LOCK_DEADLOCK &&

@@ -1,4 +1,4 @@
-/* A plain statement while its table is being built ahead: its progress, Ctrl-C and --cancel. */
+/* A plain statement that is not instant: its progress, Ctrl-C and --cancel. */
 #ifndef LS_CTL_CMD_ALTER_BUILDING_H
 #define LS_CTL_CMD_ALTER_BUILDING_H
 

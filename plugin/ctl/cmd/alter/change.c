@@ -102,22 +102,6 @@ static void note_parent(struct ls_lexer s, struct ls_alter_change *c)
     json_array_append_new(c->parents, names);
 }
 
-static void note_foreign_key(struct ls_lexer s, struct ls_alter_change *c)
-{
-    bool drops = ls_lexer_skip(&s, "DROP FOREIGN KEY");
-
-    c->drops_foreign = c->drops_foreign || (drops && !ls_lexer_is(&s, "IF EXISTS"));
-    c->may_drop_foreign = c->may_drop_foreign || drops || ls_lexer_is(&s, "DROP CONSTRAINT");
-    if (!adds_foreign_key(s) || has_outer(s, "IF NOT EXISTS")) {
-        return;
-    }
-    if (ls_lexer_skip(&s, "ADD CONSTRAINT") && !ls_lexer_is(&s, "FOREIGN KEY")) {
-        take_name(&s, c->adds_foreign);
-    } else {
-        json_array_append_new(c->adds_foreign, ls_ctl_json_text(""));
-    }
-}
-
 /* Clauses that remove or move rows, reach other tables, or copy the table whatever ALGORITHM says.
  */
 static const char *unsupported(struct ls_lexer s)
@@ -169,45 +153,25 @@ static bool sets_counter(struct ls_lexer s)
            strchr("=0123456789", *s.at) != NULL;
 }
 
-/* Table options need no comma between them, so each one is read. */
-static bool only_rebuilds(struct ls_lexer s)
-{
-    if (ls_lexer_is(&s, "FORCE")) {
-        return true;
-    }
-    while (ls_lexer_skip(&s, "ENGINE|ROW_FORMAT|KEY_BLOCK_SIZE")) {
-        ls_lexer_skip(&s, "=");
-        ls_lexer_next(&s);
-    }
-    return s.size == 0;
-}
-
 static void add_clause(struct ls_lexer s, struct ls_alter_change *c)
 {
     append(&c->text, ", ", s);
     struct ls_lexer name = s;
     if (adds_foreign_key(s)) {
-        c->foreign = true;
         note_parent(s, c);
-    } else if (ls_lexer_is(&s, "DROP FOREIGN KEY")) {
-        c->foreign = true;
     } else if (ls_lexer_skip(&name, "DROP CONSTRAINT") && !ls_lexer_is(&name, "IF EXISTS")) {
         struct ls_ctl_buf *const parts[] = {&c->for_copy, &c->rest};
-        c->foreign = true;
         for (size_t i = 0; i < 2; i++) {
             ls_ctl_buf_add(parts[i], "%sDROP CONSTRAINT IF EXISTS", parts[i]->size > 0 ? ", " : "");
             append(parts[i], " ", name);
         }
-    } else {
-        c->foreign = c->foreign || ls_lexer_is(&s, "DROP CONSTRAINT");
+    } else if (!ls_lexer_is(&s, "DROP FOREIGN KEY")) {
         bool drops_index = ls_lexer_is(&s, "DROP INDEX|DROP KEY");
         append(&c->for_copy, ", ", s);
         append(drops_index ? &c->index_drops : &c->rest, ", ", s);
     }
     c->sets_counter = c->sets_counter || sets_counter(s);
-    c->only_rebuilds = c->only_rebuilds && only_rebuilds(s);
     note_column(s, c);
-    note_foreign_key(s, c);
 }
 
 static enum ls_alter_reading read_clauses(struct ls_lexer all, struct ls_alter_change *c,
@@ -216,7 +180,6 @@ static enum ls_alter_reading read_clauses(struct ls_lexer all, struct ls_alter_c
     struct ls_lexer tail = all;
 
     c->partitions = ls_lexer_seek_outer(&tail, "PARTITION BY|REMOVE PARTITIONING");
-    c->only_rebuilds = !c->partitions;
     for (struct ls_lexer rest = ls_lexer_until(&all, tail.at); rest.size > 0;) {
         const struct ls_lexer start = rest;
         const bool has_comma = ls_lexer_seek_outer(&rest, ",");
@@ -258,8 +221,7 @@ enum ls_alter_reading ls_alter_change_read(const char *text, struct ls_alter_cha
     struct ls_lexer all = ls_lexer_of(ls_text_trim(copy));
     const char *end = NULL;
 
-    *c = (struct ls_alter_change){
-        .columns = json_array(), .parents = json_array(), .adds_foreign = json_array()};
+    *c = (struct ls_alter_change){.columns = json_array(), .parents = json_array()};
     *why = check_tokens(all, &end);
     all = ls_lexer_until(&all, end);
     *why = *why != NULL ? *why : check_whole(all);
@@ -274,6 +236,5 @@ void ls_alter_change_free(struct ls_alter_change *c)
     ls_ctl_buf_free(&c->for_copy);
     json_decref(c->columns);
     json_decref(c->parents);
-    json_decref(c->adds_foreign);
-    c->columns = c->parents = c->adds_foreign = NULL;
+    c->columns = c->parents = NULL;
 }

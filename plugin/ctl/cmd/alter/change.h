@@ -10,15 +10,10 @@ struct ls_alter_change {
     struct ls_ctl_buf text; /* all of it, without comments and with single blanks */
     /* The same without foreign keys, since an empty copy has none; whole, and in two parts. */
     struct ls_ctl_buf for_copy, index_drops, rest;
-    json_t *columns;    /* [old name, new name], or [old name] if the column is dropped */
-    json_t *parents;    /* of new foreign keys: [table] or [database, table] */
-    bool foreign;       /* it adds or drops a foreign key, or may */
-    bool partitions;    /* ends with PARTITION BY or REMOVE PARTITIONING */
-    bool sets_counter;  /* has the table option AUTO_INCREMENT */
-    bool only_rebuilds; /* has nothing but FORCE and storage options */
-    /* What it does to foreign keys if it succeeds: */
-    json_t *adds_foreign; /* names of those that it is sure to add; "" if the server chooses one */
-    bool drops_foreign, may_drop_foreign;
+    json_t *columns;   /* [old name, new name], or [old name] if the column is dropped */
+    json_t *parents;   /* of new foreign keys: [table] or [database, table] */
+    bool partitions;   /* ends with PARTITION BY or REMOVE PARTITIONING */
+    bool sets_counter; /* has the table option AUTO_INCREMENT */
     /* Set by steps.c: */
     const char *step_of; /* the text of the user's change; NULL: this is that change */
     bool sorts;          /* it numbers the rows in the order of their content */

@@ -81,9 +81,15 @@ static bool check_replica(struct ls_alter_run *r, struct ls_ctl_node *n)
                   n->name);
 }
 
+/* Triggers do not fire for the rows of an asynchronous primary, and those lack helper columns. */
+static bool needs_own_writers(const struct ls_alter_plan *p)
+{
+    return p->method == LS_ALTER_BY_COPY || p->in_steps;
+}
+
 static bool check_unseen(struct ls_alter_run *r, const struct ls_alter_plan *p, int64_t needed)
 {
-    LS_AUTO char *replica = p->ahead.is_chosen ? NULL : ls_alter_nodes_unseen_replica(r);
+    LS_AUTO char *replica = needs_own_writers(p) ? ls_alter_nodes_unseen_replica(r) : NULL;
     bool ok = replica == NULL ||
               REFUSE(r,
                      "%s cannot be asked, and may be a replica of another server, whose "
@@ -168,8 +174,7 @@ bool ls_alter_check_before(struct ls_alter_run *r, const struct ls_alter_plan *p
     }
     LS_EACH_NODE (n, &r->cluster) {
         if (n->mysql != NULL &&
-            (!check_space(r, n, needed) ||
-             (p->method != LS_ALTER_BY_ONLINE && !p->ahead.is_chosen && !check_replica(r, n)))) {
+            (!check_space(r, n, needed) || (needs_own_writers(p) && !check_replica(r, n)))) {
             return false;
         }
     }

@@ -155,11 +155,13 @@ static bool write_statement(struct ls_alter_run *r, const struct ls_alter_plan *
     }
     ls_alter_settings_add_for_appliers(r, sql);
     ls_ctl_buf_add(sql, " FOR ALTER TABLE %s ", r->quoted.text);
-    if (p->method == LS_ALTER_BY_ONLINE && p->ahead.in_place) {
+    /* Only a build is cancelled if one node's table does not allow this. Otherwise that node would
+     * fail, for no gain. */
+    if (p->method == LS_ALTER_BY_ONLINE && p->ahead.in_place && p->ahead.obstacle == NULL) {
         ls_ctl_buf_add(sql, "ALGORITHM=INPLACE, LOCK=NONE, ");
     }
     ls_alter_settings_add_clauses(r, sql);
-    if (!p->ahead.is_chosen) {
+    if (!ls_alter_plan_is_plain(p)) {
         ls_ctl_buf_add(sql, LS_STATEMENT_OWN_ALGORITHM "%s", p->algorithm);
     }
     return ok;
@@ -171,26 +173,27 @@ static bool refuses_algorithm(const struct ls_ctl_node *n)
            n->error_number == ER_ALTER_OPERATION_NOT_SUPPORTED_REASON;
 }
 
-static bool execute_ahead(struct ls_alter_run *r, struct ls_alter_plan *p, const char *sql,
-                          struct ls_alter_plain *out)
+static bool execute_slow(struct ls_alter_run *r, struct ls_alter_plan *p, const char *sql,
+                         struct ls_alter_plain *out)
 {
     if (!ls_alter_use_plain_session(r)) {
         return false;
     }
     enum ls_alter_built result = ls_alter_building_run(r, sql);
-    if (result == LS_ALTER_NOT_BUILT && p->without_lock && refuses_algorithm(r->node)) {
+    if (result == LS_ALTER_NOT_BUILT && p->method == LS_ALTER_BY_ONLINE && p->without_lock &&
+        refuses_algorithm(r->node)) {
         ls_ctl_say(LS_CTL_PLAIN, "The table does not allow what its empty copy did: %s",
                    r->node->error);
         p->without_lock = false;
         p->method = LS_ALTER_UNDECIDED;
-        json_decref(p->ahead.locked);
-        p->ahead = (struct ls_alter_ahead){.may_build = true};
+        p->ahead.in_place = false;
         return ls_alter_prepare_session(r);
     }
     out->began = true;
     out->changed = result == LS_ALTER_BUILT;
     out->in_doubt = result == LS_ALTER_MAYBE_BUILT;
-    return out->changed || ls_alter_failed(r, WHAT);
+    return out->changed ? r->change.step_of == NULL || ls_alter_prepare_session(r)
+                        : ls_alter_failed(r, WHAT);
 }
 
 static bool execute_instant(struct ls_alter_run *r, struct ls_alter_plan *p, const char *sql,
@@ -218,7 +221,7 @@ bool ls_alter_plain_make(struct ls_alter_run *r, struct ls_alter_plan *p,
     LS_AUTO char *own_old = ls_alter_comparable_definition(r, r->table);
     LS_AUTO char **old = read_other_versions(r);
     bool ok = own_old != NULL && write_statement(r, p, &sql) &&
-              (p->ahead.is_chosen ? execute_ahead : execute_instant)(r, p, sql.text, out);
+              (ls_alter_plan_is_plain(p) ? execute_slow : execute_instant)(r, p, sql.text, out);
 
     if (out->changed) {
         out->not_compared = json_array();

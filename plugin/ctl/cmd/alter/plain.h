@@ -1,12 +1,11 @@
-/* One replicated ALTER TABLE, instant or built ahead, whose result is then read on the other nodes.
- */
+/* One replicated ALTER TABLE, instant or not, whose result is then read on the other nodes. */
 #ifndef LS_CTL_CMD_ALTER_PLAIN_H
 #define LS_CTL_CMD_ALTER_PLAIN_H
 
 #include "plugin/ctl/cmd/alter/plan.h"
 
 struct ls_alter_plain {
-    bool began;           /* a statement that is built ahead has been sent */
+    bool began;           /* a statement that is not instant has been sent */
     bool changed;         /* the table has the new definition */
     bool in_doubt;        /* or may have, on some nodes or on all */
     bool unequal;         /* two nodes have different definitions */

@@ -237,8 +237,8 @@ static bool check_dependents(struct ls_alter_run *r)
 {
     LS_AUTO char *trigger = NULL, *key = NULL;
     int ours;
-    bool ok = ls_alter_triggers(r, r->table, &ours, &trigger) &&
-              ls_alter_foreign_key(r, r->table, false, &key);
+    bool ok =
+        ls_alter_triggers(r, r->table, &ours, &trigger) && ls_alter_foreign_key(r, r->table, &key);
 
     if (ok && key != NULL) {
         ok =
@@ -319,7 +319,6 @@ void ls_alter_plan_free(struct ls_alter_plan *p)
     ls_alter_table_free(&p->changed);
     ls_ctl_layout_free(&p->layout);
     ls_ctl_buf_free(&p->passed_over);
-    free(p->empty_definition);
     json_decref(p->ahead.locked);
     *p = (struct ls_alter_plan){};
 }

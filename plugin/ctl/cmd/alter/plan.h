@@ -18,22 +18,20 @@ enum ls_alter_method {
     LS_ALTER_BY_FENCE,
 };
 
-/* The change as a plain statement, whose table the provider builds ahead (ahead.h). */
+/* Who waits for the change as a plain statement (ahead.h). */
 struct ls_alter_ahead {
-    bool may_build;
+    const char *obstacle; /* why all writes of the cluster do; NULL: the table is built ahead */
+    bool is_small;        /* the obstacle is the table's size, so that wait is short */
+    bool locks_as_tried;  /* all nodes take the locks that the empty copy shows */
     bool in_place, copies_online; /* how the server makes it */
-    enum ls_alter_method method;  /* the one whose promise it keeps; undecided: it does not serve */
-    json_t *locked; /* if that is fenced: [database, table] of those whose writers wait */
-    bool is_chosen;
+    json_t *locked; /* [database, table] of those whose writers the server stops; NULL: none */
 };
 
 struct ls_alter_plan {
-    bool too_early; /* a method was passed over for a state of the cluster that will end */
     struct ls_alter_table original, changed;
-    char *empty_definition; /* of the empty copy before the change; it has no foreign keys */
-    const char *algorithm;  /* "INSTANT" or "NOCOPY"; NULL: the change reads the rows */
-    bool without_lock;      /* the server accepts it with ALGORITHM=INPLACE, LOCK=NONE */
-    bool super;             /* the account has that privilege */
+    const char *algorithm; /* "INSTANT" or "NOCOPY"; NULL: the change reads the rows */
+    bool without_lock;     /* the server accepts it with ALGORITHM=INPLACE, LOCK=NONE */
+    bool super;            /* the account has that privilege */
     enum ls_alter_method method;
     bool in_steps;                 /* steps.h; the method is that of the slow ones */
     struct ls_ctl_buf passed_over; /* why the methods before it do not serve */
@@ -45,6 +43,12 @@ struct ls_alter_plan {
     struct ls_ctl_layout layout;
     const struct ls_alter_key *identity; /* the changed table's key that finds a row's copy */
 };
+
+/* Whether its slow work is done by ALTER TABLE. */
+static inline bool ls_alter_plan_is_plain(const struct ls_alter_plan *p)
+{
+    return p->method == LS_ALTER_BY_ONLINE || p->method == LS_ALTER_BY_FENCE;
+}
 
 /* Fills in the tables and the algorithm. Free the plan in any case. */
 bool ls_alter_plan_try(struct ls_alter_run *r, struct ls_alter_plan *p);

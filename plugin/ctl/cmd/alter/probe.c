@@ -93,17 +93,18 @@ static bool apply_slowly(struct ls_alter_run *r, const char *name, struct ls_alt
 {
     const struct ls_ctl_buf *clauses = &r->change.for_copy;
     struct ls_alter_ahead *a = &plan->ahead;
+    const bool is_built = a->obstacle == NULL;
 
     plan->without_lock = !r->change.partitions && accepts(r, name, "INPLACE, LOCK=NONE", clauses);
-    a->in_place = plan->without_lock || (a->may_build && accepts(r, name, "INPLACE", clauses));
+    a->in_place = plan->without_lock || (is_built && accepts(r, name, "INPLACE", clauses));
     a->copies_online =
-        !a->in_place && a->may_build && plan->super && accepts(r, name, "COPY, LOCK=NONE", clauses);
+        !a->in_place && is_built && plan->super && accepts(r, name, "COPY, LOCK=NONE", clauses);
     return a->in_place || a->copies_online || apply(r, name);
 }
 
 static bool try_change(struct ls_alter_run *r, const char *name, struct ls_alter_plan *plan)
 {
-    if (!create(r, name) || (plan->empty_definition = ls_alter_definition(r, name)) == NULL) {
+    if (!create(r, name)) {
         return false;
     }
     plan->algorithm = quick_algorithm(r, name);
@@ -161,7 +162,7 @@ bool ls_alter_plan_try(struct ls_alter_run *r, struct ls_alter_plan *plan)
     if (!read_original(r, &plan->original) || !check_converted(r, &plan->original)) {
         return false;
     }
-    plan->ahead.may_build = ls_alter_ahead_may_build(r, &plan->original);
+    plan->ahead = ls_alter_ahead_begin(r, &plan->original);
     snprintf(name, sizeof(name), "%s_try%lu", r->prefix, r->session);
     plan->super = ls_ctl_exec(n, "SET SESSION wsrep_on=OFF, sql_log_bin=OFF");
     if (!plan->super && n->error_number != ER_SPECIFIC_ACCESS_DENIED_ERROR) {

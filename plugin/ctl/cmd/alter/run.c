@@ -228,11 +228,14 @@ bool ls_alter_begin(struct ls_alter_run *r)
     if (n->provider == LS_CTL_NO_PROVIDER) {
         return REFUSE(r, "%s is not a node of a cluster. Use a plain ALTER TABLE", n->name);
     }
-    /* A donor waits for the end of an open change, and may be the only node that can end it. */
-    if (!ls_ctl_is_synced(n) &&
-        !(ls_ctl_has_quorum(n) && ls_ctl_status_is(n, "wsrep_ready", "ON") &&
-          ls_ctl_status(n, "wsrep_schema_change")[0] == '{')) {
+    if (!ls_ctl_is_synced(n)) {
         return REFUSE(r, "%s is not a Synced node of a primary component. Connect to one that is",
+                      n->name);
+    }
+    if (ls_ctl_status(n, "wsrep_schema_change")[0] == '{') {
+        return REFUSE(r,
+                      "%s has an open schema change of Lockstep 0.8.0. End it with the "
+                      "lockstepctl of that release",
                       n->name);
     }
     return ls_alter_prepare_session(r) && name_objects(r) && ls_alter_catch_up(r);

@@ -11,9 +11,6 @@
 
 static const char *const for_values[] = {"time_zone", "lc_time_names", "div_precision_increment",
                                          "default_week_format", "default_regex_flags"};
-static const char *const for_statement[] = {"innodb_strict_mode", "explicit_defaults_for_timestamp",
-                                            "system_versioning_alter_history", "old_mode",
-                                            "character_set_collations"};
 
 static void add_setting(const struct ls_alter_run *r, const char *name, struct ls_ctl_buf *sql)
 {
@@ -56,15 +53,6 @@ void ls_alter_settings_add_for_appliers(const struct ls_alter_run *r, struct ls_
     ls_ctl_buf_add(sql, "'");
 }
 
-void ls_alter_settings_add_for_log(const struct ls_alter_run *r, struct ls_ctl_buf *sql)
-{
-    ls_alter_settings_add_for_values(r, sql);
-    ls_ctl_buf_add(sql, ", ");
-    add_setting(r, "innodb_strict_mode", sql);
-    ls_ctl_buf_add(sql, ", ");
-    ls_alter_settings_add_for_appliers(r, sql);
-}
-
 void ls_alter_settings_add_clauses(const struct ls_alter_run *r, struct ls_ctl_buf *sql)
 {
     struct ls_edit c = {.upto = r->change.text.text};
@@ -73,17 +61,6 @@ void ls_alter_settings_add_clauses(const struct ls_alter_run *r, struct ls_ctl_b
                            has_old_mode(r, "UTF8_IS_UTF8MB3") ? "utf8mb3" : "utf8mb4");
     LS_AUTO char *changed = c.text;
     ls_ctl_buf_add(sql, "%s%s", changed != NULL ? changed : "", c.upto);
-}
-
-void ls_alter_settings_add_all(const struct ls_alter_run *r, struct ls_ctl_buf *sql)
-{
-    ls_alter_settings_add_for_values(r, sql);
-    for (size_t i = 0; i < sizeof(for_statement) / sizeof(for_statement[0]); i++) {
-        if (json_object_get(r->node->variables, for_statement[i]) != NULL) {
-            ls_ctl_buf_add(sql, ", ");
-            add_setting(r, for_statement[i], sql);
-        }
-    }
 }
 
 /* A checksum of the local times from 1970 to 2037, 23 hours apart: rows may hold any of them. The

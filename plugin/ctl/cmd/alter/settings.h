@@ -7,13 +7,9 @@
 
 /* Adds "name=value, name=value": those that expressions read. Every series has them. */
 void ls_alter_settings_add_for_values(const struct ls_alter_run *r, struct ls_ctl_buf *sql);
-/* The same, and those that the statement itself reads. For nodes of the run's series. */
-void ls_alter_settings_add_all(const struct ls_alter_run *r, struct ls_ctl_buf *sql);
 /* Those that any ALTER TABLE may read, and that the server does not replicate: an applier has the
  * values of its node's start, whatever SET GLOBAL has done since. For any series. */
 void ls_alter_settings_add_for_appliers(const struct ls_alter_run *r, struct ls_ctl_buf *sql);
-/* All that the query event of an online or fenced change lacks. For any series. */
-void ls_alter_settings_add_for_log(const struct ls_alter_run *r, struct ls_ctl_buf *sql);
 /* Adds the change, in words that mean the same under any old_mode. */
 void ls_alter_settings_add_clauses(const struct ls_alter_run *r, struct ls_ctl_buf *sql);
 

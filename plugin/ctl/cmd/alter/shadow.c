@@ -115,7 +115,7 @@ static bool has_no_foreign_key(struct ls_alter_run *r, const char *name)
 {
     LS_AUTO char *key = NULL;
 
-    return ls_alter_foreign_key(r, name, false, &key) &&
+    return ls_alter_foreign_key(r, name, &key) &&
            (key == NULL ||
             ls_alter_stop(r, LS_ALTER_IMPOSSIBLE,
                           "another statement has added the foreign key %s meanwhile", key));

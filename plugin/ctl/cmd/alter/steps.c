@@ -4,6 +4,7 @@
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/cmd/alter/defaults.h"
 #include "plugin/ctl/schema/add_key.h"
+#include "plugin/sql/clauses.h"
 #include "wsrep/base/hash.h"
 
 #include <stdio.h>
@@ -11,7 +12,6 @@
 
 #define NUMBER "lockstep_row_id"
 #define FILL "lockstep_fill_"
-#define BY_HAND "Add the column without its default, and fill it with UPDATE"
 #define FILL_ROWS 1000
 
 struct name {
@@ -93,8 +93,8 @@ static bool check_fill(struct ls_alter_run *r, const struct ls_alter_plan *p,
                       : r->change.partitions ? "the change also partitions the table"
                                              : NULL;
     return why == NULL ||
-           REFUSE(r, "the default of %s may give each node other values, and %s. " BY_HAND, c->name,
-                  why);
+           REFUSE(r, "the default of %s may give each node other values, and %s. " LS_ALTER_BY_HAND,
+                  c->name, why);
 }
 
 static json_t *key_clauses(struct ls_alter_run *r)
@@ -304,6 +304,61 @@ static void add_drops(struct ls_ctl_buf *sql, const struct ls_alter_table *t, co
     }
 }
 
+/* Returns the end of the expression that begins at s: a call, parentheses, or a CASE. */
+static const char *end_of_default(struct ls_lexer s)
+{
+    const size_t depth = s.depth - ls_lexer_is_mark(&s, '(');
+
+    for (size_t cases = 0;; ls_lexer_next(&s)) {
+        const struct ls_lexer next = ls_lexer_peek(&s);
+
+        cases += s.depth == depth && ls_lexer_is(&s, "CASE");
+        cases -= s.depth == depth && cases > 0 && ls_lexer_is(&s, "END");
+        if (next.size == 0 || (cases == 0 && next.depth == depth && !ls_lexer_is_mark(&s, '.') &&
+                               !ls_lexer_is_mark(&next, '.'))) {
+            return s.at + s.size;
+        }
+    }
+}
+
+struct rewording {
+    const struct ls_alter_plan *plan;
+    const char *change;
+    const char *upto; /* how far the statement is copied */
+    struct ls_ctl_buf *sql;
+};
+
+static bool reword_default(void *rewording, const struct ls_fill *fill)
+{
+    struct rewording *w = rewording;
+    struct ls_lexer s = ls_lexer_of(fill->column);
+    char name[4 * LS_ALTER_NAME_SIZE];
+
+    (void)ls_lexer_unquote(&s, name, sizeof(name));
+    const struct ls_table_column *c = ls_column_named(&w->plan->changed.columns, name);
+    if (c != NULL && ls_alter_is_unrepeatable(c) && fill->column >= w->upto &&
+        fill->kind != LS_FILL_NUMBERS && fill->kind != LS_FILL_GAPS &&
+        ls_lexer_seek_outer(&s, "DEFAULT") && ls_lexer_next(&s)) {
+        ls_ctl_buf_bytes(w->sql, w->upto, (size_t)(s.at - w->upto));
+        ls_ctl_buf_add(w->sql, " (%s)", helper_of(w->change, c->name).text);
+        w->upto = end_of_default(s);
+    }
+    return true;
+}
+
+/* Adds the change with helpers in place of the random defaults. The provider refuses such a default
+ * even if a later clause replaces it. */
+static void add_reworded(struct ls_ctl_buf *sql, const struct ls_alter_plan *p, const char *change)
+{
+    static constexpr char head[] = "ALTER TABLE t ";
+    LS_AUTO char *statement = ls_ctl_format("%s%s", head, change);
+    struct rewording w = {p, change, statement + strlen(head), sql};
+
+    ls_clauses_each_fill(&(struct ls_sql_text){statement, strlen(statement), 0}, reword_default,
+                         &w);
+    ls_ctl_buf_add(sql, "%s", w.upto);
+}
+
 /* A default can read only the columns before it, if those have expressions as defaults. */
 static bool make_change(struct ls_alter_steps *s, const struct ls_alter_plan *p)
 {
@@ -313,7 +368,8 @@ static bool make_change(struct ls_alter_steps *s, const struct ls_alter_plan *p)
     bool ok = ls_alter_table_read(s->run, s->run->table, &now);
 
     add_drops(&sql, &now, change, &p->changed);
-    ls_ctl_buf_add(&sql, "%s%s", comma(&sql), change);
+    ls_ctl_buf_add(&sql, "%s", comma(&sql));
+    add_reworded(&sql, p, change);
     LS_EACH_COLUMN(c, &p->changed.columns)
     {
         const struct name h = helper_of(change, c->name);

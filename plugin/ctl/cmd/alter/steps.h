@@ -14,6 +14,8 @@
 
 #include "plugin/ctl/cmd/alter/plan.h"
 
+#define LS_ALTER_BY_HAND "Add the column without its default, and fill it with UPDATE"
+
 struct ls_alter_steps {
     struct ls_alter_run *run;
     bool (*make)(void *ctx); /* makes the run's change, which is one step then */

@@ -165,13 +165,6 @@ char *ls_alter_take_comparable(json_t *rows)
     return text;
 }
 
-uint64_t ls_alter_hash_definition(const char *definition)
-{
-    LS_AUTO char *text = ls_ctl_format("%s", definition);
-
-    return ls_hash64(text, ls_null_defaults_remove(text, strlen(text)));
-}
-
 char *ls_alter_definition(struct ls_alter_run *r, const char *name)
 {
     bool exists;
@@ -223,7 +216,7 @@ json_t *ls_alter_foreign_keys(struct ls_alter_run *r)
     return keys;
 }
 
-bool ls_alter_foreign_key(struct ls_alter_run *r, const char *name, bool only_to, char **found)
+bool ls_alter_foreign_key(struct ls_alter_run *r, const char *name, char **found)
 {
     json_auto_t *keys = ls_alter_foreign_keys(r);
 
@@ -231,7 +224,7 @@ bool ls_alter_foreign_key(struct ls_alter_run *r, const char *name, bool only_to
     for (size_t i = 0; *found == NULL && i < json_array_size(keys); i++) {
         const json_t *k = json_array_get(keys, i);
         if (ls_foreign_key_has(k, LS_KEY_PARENT, r->db, name) ||
-            (!only_to && ls_foreign_key_has(k, LS_KEY_CHILD, r->db, name))) {
+            ls_foreign_key_has(k, LS_KEY_CHILD, r->db, name)) {
             *found = ls_ctl_format("%s from %s.%s to %s.%s", ls_ctl_json_get(k, "name"),
                                    ls_ctl_json_get(k, "db"), ls_ctl_json_get(k, "child"),
                                    ls_ctl_json_get(k, "parent_db"), ls_ctl_json_get(k, "parent"));

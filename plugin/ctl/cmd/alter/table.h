@@ -48,8 +48,6 @@ char *ls_alter_comparable_definition(struct ls_alter_run *r, const char *name);
 /* Those two from the rows of SHOW CREATE TABLE, which they free. NULL gives NULL. */
 char *ls_alter_take_definition(json_t *rows);
 char *ls_alter_take_comparable(json_t *rows);
-/* As the record of a change has it. */
-uint64_t ls_alter_hash_definition(const char *definition);
 bool ls_alter_exists(struct ls_alter_run *r, const char *name, bool *exists);
 
 /* Counts the table's triggers that belong to the current copy, and names one that is not ours at
@@ -58,6 +56,6 @@ bool ls_alter_triggers(struct ls_alter_run *r, const char *name, int *ours, char
 /* All foreign keys, as schema/foreign_keys.h gives them. NULL after a failure. */
 json_t *ls_alter_foreign_keys(struct ls_alter_run *r);
 /* Describes a foreign key from or to the table, for free(); NULL if there is none. */
-bool ls_alter_foreign_key(struct ls_alter_run *r, const char *name, bool only_to, char **found);
+bool ls_alter_foreign_key(struct ls_alter_run *r, const char *name, char **found);
 
 #endif

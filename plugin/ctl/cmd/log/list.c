@@ -167,8 +167,8 @@ const struct ls_ctl_command ls_ctl_log_command = {
     .description =
         "Prints each one's seqno, time, origin, tables, row counts and statements. It reads the "
         "files of a running or stopped node or an archive, as root or the server's user, and takes "
-        "no lock. A streaming transaction appears once, at its commit, and an online or fenced "
-        "`alter` as its `ALTER TABLE`, at its end. A statement ends at the first quote after a "
+        "no lock. A streaming transaction appears once, at its commit. "
+        "A statement ends at the first quote after a "
         "word like `IDENTIFIED` or `PASSWORD`; an `UPDATE` goes on with its "
         "`WHERE`.\n\n" LS_MOMENT_HELP "\n\n"
         "`--json` prints one line for each transaction, with `seqno`, `time`, `unix_time`, "

@@ -41,7 +41,6 @@ const struct ls_lab_check ls_lab_checks[] = {
     {"triggers", "DDL on triggers succeeds under writers", "", .run = ls_lab_check_triggers},
     {"build-ahead", "A long ALTER TABLE stops no other writes, and KILL ends it", "",
      .run = ls_lab_check_build_ahead},
-    {"alter", "lockstepctl alter gets its locks under writers", "", .run = ls_lab_check_alter},
     {"digests", "Definitions that differ after DDL are reported", "", .run = ls_lab_check_digests},
     {"transparent", "With cluster.transparent, ids are consecutive and never used twice", "",
      .ends_cluster = true, .run = ls_lab_check_ids},

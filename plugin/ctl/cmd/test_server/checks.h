@@ -55,7 +55,6 @@ void ls_lab_check_kill(struct ls_lab *l);
 void ls_lab_check_digests(struct ls_lab *l);
 void ls_lab_check_purge(struct ls_lab *l);
 void ls_lab_check_triggers(struct ls_lab *l);
-void ls_lab_check_alter(struct ls_lab *l);
 void ls_lab_check_build_ahead(struct ls_lab *l);
 
 /* checks_transparent.c */

@@ -1,6 +1,5 @@
 /* The checks of DDL. */
 #include "plugin/ctl/cmd/test_server/checks.h"
-#include "plugin/ctl/os/child.h"
 
 #include <mysqld_error.h>
 #include <stdlib.h>
@@ -191,55 +190,6 @@ void ls_lab_check_triggers(struct ls_lab *l)
                     "SELECT GROUP_CONCAT(TRIGGER_NAME) FROM information_schema.TRIGGERS "
                     "WHERE TRIGGER_SCHEMA = 'd'",
                     "slow", "the nodes have different triggers");
-}
-
-/* This program again, as this user. */
-static int start_alter(struct ls_lab *l, const char *output)
-{
-    static const char *const words[] = {"/proc/self/exe", "alter",         "d.t",
-                                        "ADD INDEX (n)",  "--no-defaults", "--method=online",
-                                        "--user=root",    "--skip-ssl",    NULL};
-    LS_AUTO char *path = ls_ctl_format("%s/%s", l->place.dir, output);
-    LS_AUTO_BY(ls_argv_free) struct ls_argv a = {};
-    struct ls_error err;
-    int pid = 0;
-
-    ls_argv_add_all(&a, words);
-    ls_argv_add(&a, "--connect-timeout=%lldms", (long long)l->wait_us / 1000);
-    LS_LAB_EACH_NODE(i)
-    {
-        ls_argv_add(&a, "--node=%s", l->nodes[i].control->address);
-    }
-    struct ls_child_plan plan = {.argv = a.items, .output = path, .setting = "MYSQL_PWD="};
-    if (ls_child_start(&plan, &pid, &err) != LS_OK) {
-        ls_lab_end(l, LS_LAB_UNTESTED, "%s", err.text);
-        pid = 0;
-    }
-    return pid;
-}
-
-/* The writer never ends its transaction, so the change must abort it. */
-void ls_lab_check_alter(struct ls_lab *l)
-{
-    struct ls_lab_wait w = {.verdict = LS_LAB_FAILS, .why = "the change waits for a writer"};
-    struct ls_lab_session *writer = ls_lab_open(l, 2);
-    bool succeeded = false;
-
-    ls_lab_do(writer, "CREATE TABLE t (id INT PRIMARY KEY, n INT)\nINSERT INTO t VALUES (1, 1)\n"
-                      "BEGIN\nINSERT INTO t VALUES (2, 2)");
-    int pid = ls_lab_goes_on(l) ? start_alter(l, "alter.log") : 0;
-    while (pid != 0 && !ls_child_has_ended(pid, &succeeded)) {
-        if (!ls_lab_waits(l, &w)) {
-            ls_place_kill(pid);
-            return;
-        }
-    }
-    if (!succeeded) {
-        LS_AUTO char *line = ls_place_complaint(&l->place, "alter.log");
-        ls_lab_end(l, LS_LAB_FAILS, "%s", line);
-    }
-    ls_lab_expect(writer, "COMMIT", ER_LOCK_DEADLOCK, "the writer was not aborted");
-    ls_lab_all_have(l, "SELECT COUNT(*) FROM t FORCE INDEX (n)", "1", "the change was not made");
 }
 
 /* ---- tables that are built ahead of the order ---- */

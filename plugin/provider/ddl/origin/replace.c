@@ -202,11 +202,6 @@ void ls_client_replace_fails_early(struct ls_provider *p)
     fails_early(p);
 }
 
-const struct ls_table_name *ls_client_replace_table(void)
-{
-    return own()->open != NULL ? &own()->open->name : NULL;
-}
-
 const char *ls_client_replace_reword(const char *error)
 {
     static const char unchanged[] = "Rolled back, and no node has changed.";

@@ -21,9 +21,6 @@ void ls_client_replace_expect(struct ls_provider *p, bool is_expected);
 /* Notes on such a node that a CREATE TABLE fails outside a transaction, and still has its locks. */
 void ls_client_replace_fails_early(struct ls_provider *p);
 
-/* The table that this thread's statement replaces, or NULL. An empty name stands for any. */
-const struct ls_table_name *ls_client_replace_table(void);
-
 /* Returns the client's error for a refused commit of this thread. If that has dropped a table, the
  * error no longer says that no node has changed. */
 const char *ls_client_replace_reword(const char *error);

@@ -15,7 +15,6 @@
 #include "plugin/provider/ddl/origin/evidence.h"
 #include "plugin/provider/ddl/origin/examine.h"
 #include "plugin/provider/ddl/origin/passwords.h"
-#include "plugin/provider/ddl/origin/table_fence.h"
 #include "plugin/provider/ddl/origin/unsafe.h"
 #include "plugin/provider/ddl/report.h"
 #include "plugin/provider/ddl/session_settings.h"
@@ -189,10 +188,6 @@ int64_t ls_toi_order_for_appliers(struct ls_provider *p, const wsrep_key_t *key,
     int64_t seqno = LS_SEQNO_UNDEFINED;
 
     if (toi == NULL) {
-        return seqno;
-    }
-    if (ls_table_fence_refuses_own_statement(p, toi, key)) {
-        ls_trx_remove(&p->client->tois, toi);
         return seqno;
     }
     toi->conn = conn;
@@ -422,10 +417,6 @@ static wsrep_status_t order(struct ls_provider *p, struct ls_ddl_request *r, wsr
     struct ls_trx *toi = ls_trx_create(&p->client->tois, r->in.conn);
     if (toi == NULL) {
         return WSREP_NODE_FAIL;
-    }
-    if (ls_table_fence_refuses_statement(p, toi, r->in.keys, r->in.key_count)) {
-        ls_trx_remove(&p->client->tois, toi);
-        return WSREP_NOT_ALLOWED;
     }
     toi->conn = r->in.conn;
     const wsrep_status_t status = submit(p, r, toi, meta);

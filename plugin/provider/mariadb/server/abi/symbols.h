@@ -287,7 +287,7 @@ typedef void ls_server_error_handler(unsigned code, const char *text, unsigned l
        int (*fn)(void *lock, void *ctx, bool granted), void *ctx)                                  \
     FN(LS_FOR_SAFETY, lock_name, "_ZNK10MDL_ticket13get_type_nameEv",                              \
        const struct ls_server_text *, const void *lock)                                            \
-    /* the locks of lockstepctl alter */                                                           \
+    /* locks of the provider, and aborts */                                                        \
     FN(LS_FOR_SAFETY, create_connection, "_Z21create_background_thdv", void *, void)               \
     FN(LS_FOR_SAFETY, destroy_connection, "_Z22destroy_background_thdP3THD", void, void *thd)      \
     FN(LS_FOR_SAFETY, attach_connection, "_Z14thd_attach_thdP3THD", void *, void *thd)             \

@@ -206,17 +206,3 @@ bool ls_refuse_may_be_like(void)
 
     return text == NULL || ls_statement_may_be_like(text->str, text->length);
 }
-
-bool ls_refuse_reads_definitions(void)
-{
-    const struct ls_server_text *text = ls_session_text();
-
-    return text == NULL || ls_statement_reads_definitions(text->str, text->length);
-}
-
-bool ls_refuse_creates_child(void)
-{
-    const struct ls_server_text *text = ls_session_creates_table() ? ls_session_text() : NULL;
-
-    return text != NULL && ls_statement_names_parent(text->str, text->length);
-}

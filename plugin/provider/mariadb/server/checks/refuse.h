@@ -22,16 +22,13 @@ bool ls_refuse_definer(void);
 /* The names in such a key. False for that of a whole database, whose table is empty. */
 bool ls_refuse_name_of(const wsrep_key_t *key, struct ls_table_name *out);
 
-/* Whether that statement is EXCHANGE PARTITION; whether its text may name a sequence; whether it
- * defines a view or grants privileges on columns. All err on the side of yes. */
+/* Whether that statement is EXCHANGE PARTITION; whether its text may name a sequence. Both err on
+ * the side of yes. */
 bool ls_refuse_exchanges(void);
 bool ls_refuse_names_sequence(void);
-bool ls_refuse_reads_definitions(void);
 /* Whether that CREATE TABLE may have LIKE. */
 bool ls_refuse_may_be_like(void);
 /* Whether the server may yet deny that ALTER TABLE the other table that it names. */
 bool ls_refuse_checks_other_table(void);
-/* Whether it is a CREATE TABLE that may define a foreign key. */
-bool ls_refuse_creates_child(void);
 
 #endif

@@ -61,7 +61,8 @@ bool ls_lock_holder_awaits_order(const void *connection)
     return awaits;
 }
 
-/* The victim stands in for the aborter, as in ls_table_locks_abort(). */
+/* The server takes the same mutexes in the same order when an applier meets a holder. It reads only
+ * the seqno and the mode of the aborter, so the victim can stand in for one. */
 void ls_lock_holder_abort_stream(void *connection)
 {
     const struct ls_symbols *s = &ls_symbols;

@@ -18,7 +18,6 @@ static const struct {
     int number;
     const char *name;
 } types[] = {[LS_TABLE_LOCK_OTHER] = {-1, ""},
-             [LS_TABLE_LOCK_DEFINITION] = {LS_MDL_SHARED, "MDL_SHARED"},
              [LS_TABLE_LOCK_WRITE] = {LS_MDL_SHARED_WRITE, "MDL_SHARED_WRITE"},
              [LS_TABLE_LOCK_READ_ONLY] = {LS_MDL_SHARED_READ_ONLY, "MDL_SHARED_READ_ONLY"},
              [LS_TABLE_LOCK_NO_WRITE] = {LS_MDL_SHARED_NO_WRITE, "MDL_SHARED_NO_WRITE"},
@@ -136,18 +135,6 @@ bool ls_table_locks_take_for_statement(const char *db, const char *table,
                                  (double)timeout_us / 1e6);
 }
 
-/* The server has a request abort the holders only if its session is replicated. */
-bool ls_table_locks_try(const char *db, const char *table, enum ls_table_lock_type type)
-{
-    char *replicates = ls_session_replicates(), was = *replicates;
-    struct ls_server_request r;
-
-    *replicates = 0;
-    ls_symbols.try_lock(own_context(), describe(&r, db, table, type));
-    *replicates = was;
-    return find(db, table, type) != NULL;
-}
-
 void ls_table_locks_release(const char *db, const char *table, enum ls_table_lock_type type)
 {
     void *ticket = find(db, table, type);
@@ -176,8 +163,6 @@ static int visit(void *ticket, void *arg, bool granted)
         lock.db = name + 1;
         lock.table = lock.db + strlen(lock.db) + 1;
         lock.type = type_of(ticket);
-    } else {
-        lock.name = name + 1;
     }
     w->fn(w->ctx, &lock);
     return 0;
@@ -209,7 +194,7 @@ static int visit_own(void *ticket, void *arg, bool granted)
     return 0;
 }
 
-/* Unlike ls_table_locks_try(), this leaves wsrep_on alone: a thread that BF-aborts the connection
+/* This leaves wsrep_on alone: a thread that BF-aborts the connection
  * reads it. No lock conflicts with the sample. */
 static bool learn_layout_as_client(void)
 {
@@ -304,25 +289,6 @@ bool ls_table_locks_may_have_written(void)
         (void)ls_symbols.each_lock(find_own_write, &found);
     }
     return found;
-}
-
-/* The server takes the same mutexes in the same order when an applier meets a holder. It reads only
- * the seqno and the mode of the aborter, so the victim can stand in for one. */
-bool ls_table_locks_abort(const struct ls_table_lock *lock)
-{
-    const struct ls_symbols *s = &ls_symbols;
-    void *victim = lock->connection;
-
-    s->lock_kill(victim);
-    s->lock(victim);
-    bool can = s->replicates(victim) && !s->has_priority(victim, 0) && !s->streams(victim) &&
-               !ls_server_has_locked_tables(victim);
-    if (can) {
-        s->abort_transaction(victim, victim, 1);
-    }
-    s->unlock(victim);
-    s->unlock_kill(victim);
-    return can;
 }
 
 /* The states are must_abort, aborting and aborted. LOCK TABLES keeps its locks beyond them. */

@@ -1,4 +1,4 @@
-/* Takes and lists the server's metadata locks on tables, and BF-aborts their holders. */
+/* Takes and lists the server's metadata locks on tables. */
 #ifndef LS_PROVIDER_MARIADB_SERVER_LOCKS_TABLE_LOCKS_H
 #define LS_PROVIDER_MARIADB_SERVER_LOCKS_TABLE_LOCKS_H
 
@@ -8,7 +8,6 @@
 
 enum ls_table_lock_type {
     LS_TABLE_LOCK_OTHER,
-    LS_TABLE_LOCK_DEFINITION, /* conflicts only with an exclusive one */
     LS_TABLE_LOCK_WRITE,
     LS_TABLE_LOCK_NO_WRITE,
     LS_TABLE_LOCK_EXCLUSIVE,
@@ -19,7 +18,6 @@ struct ls_table_lock {
     void *connection;
     unsigned long connection_id; /* 0: a thread of the server or the provider */
     const char *db, *table;      /* NULL: the lock is not a table's */
-    const char *name;            /* of any other lock, as that of GET_LOCK(); else NULL */
     enum ls_table_lock_type type;
     bool granted; /* or else awaited */
 };
@@ -37,16 +35,11 @@ bool ls_table_locks_take(const char *db, const char *table, enum ls_table_lock_t
  * however that ends. */
 bool ls_table_locks_take_for_statement(const char *db, const char *table,
                                        enum ls_table_lock_type type, int64_t timeout_us);
-/* A lock of an applier or a replay. It neither waits nor aborts the holders. */
-bool ls_table_locks_try(const char *db, const char *table, enum ls_table_lock_type type);
 /* Does nothing if this thread has no such lock. */
 void ls_table_locks_release(const char *db, const char *table, enum ls_table_lock_type type);
 
 /* On an attached thread. The lock and its connection stay as they are during the call of fn. */
 void ls_table_locks_each(void (*fn)(void *ctx, const struct ls_table_lock *lock), void *ctx);
-/* Only from that fn. The holder's client gets error 1213, or its transaction is replayed. False: it
- * is an applier, DDL, streaming, unreplicated or under LOCK TABLES, and is left alone. */
-bool ls_table_locks_abort(const struct ls_table_lock *lock);
 /* Only from that fn. Whether its transaction is aborted, and has not ended yet. */
 bool ls_table_locks_is_aborted(const struct ls_table_lock *lock);
 

@@ -1,14 +1,17 @@
 # shellcheck shell=bash
-# A node that is started from a backup from the middle of a fenced change is never Synced with that database, however
-# late the other nodes tell it of the change.
-. "$(dirname "$0")/lib.sh"
-. "$(dirname "$0")/ctl.sh"
+# A node of this release that is started from a backup from the middle of a change of release 0.8.0 (rule 39) is never Synced with that
+# database, however late the other nodes tell it of the change.
+# shellcheck source=test/cluster/upgrades.sh
+. "$(dirname "$0")/upgrades.sh"
+# shellcheck source=test/cluster/alter.sh
 . "$(dirname "$0")/alter.sh"
 need mariabackup
 test_begin
+use_release "$PREVIOUS"
+ctl_program() { echo "$released/lockstepctl"; }
 NODES=2
 for i in 1 2; do must node_prepare "$i"; done
-must node_start 1 --wsrep-new-cluster
+must node_start 1 "$old" --wsrep-new-cluster
 must rows_table a 10
 data=$(node_dir 2)/data
 
@@ -33,14 +36,13 @@ must node_launch 2
 must wait_until 120 waits_or_is_synced
 expect "it is not Synced while no node answers" was_never_synced
 expect "and takes no write" refused 1047 2 "UPDATE t.a SET n = 0"
-expect "a restart would know of the doubt" test -s "$data/lockstep-unchecked.dat"
+expect "a restart would know of the doubt" grep -q '^ddl:' "$data/grastate.dat"
 expect "it has come by IST" came_back_by_ist 2
 
 must session pause "UNLOCK TABLES"
-expect "it learns of the change" wait_until 60 log_adds 2 "this node takes no part"
+expect "it learns of the change, and leaves" wait_until 60 log_adds 2 "has a schema change open"
 must alter_signal CONT
-expect "which the other node makes" alter_ends 0
-expect "so it leaves" wait_until 60 log_adds 2 "lockstepctl alter has ended a schema change"
+expect "the other node makes the change" alter_ends 0
 expect "without having been Synced" was_never_synced
 node_kill 2
 must node_start 2
