@@ -1,24 +1,603 @@
-/* The command: runs a change by its method, or takes over an earlier run's, and reports what
- * has become of the table. README.md has the design. */
+/* The command: chooses the method of a change and runs it, or takes over an earlier run's, and
+ * reports what has become of the table. README.md has the design. */
 #include "plugin/ctl/cli/interrupt.h"
 #include "plugin/ctl/cli/names.h"
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/cluster/facts.h"
 #include "plugin/ctl/cluster/members.h"
-#include "plugin/ctl/cmd/alter/building.h"
+#include "plugin/ctl/cluster/reports.h"
+#include "plugin/ctl/cmd/alter/ahead.h"
 #include "plugin/ctl/cmd/alter/checks.h"
-#include "plugin/ctl/cmd/alter/method.h"
+#include "plugin/ctl/cmd/alter/copy.h"
+#include "plugin/ctl/cmd/alter/defaults.h"
 #include "plugin/ctl/cmd/alter/nodes.h"
-#include "plugin/ctl/cmd/alter/plain.h"
-#include "plugin/ctl/cmd/alter/shadow.h"
+#include "plugin/ctl/cmd/alter/plan.h"
+#include "plugin/ctl/cmd/alter/run.h"
+#include "plugin/ctl/cmd/alter/settings.h"
 #include "plugin/ctl/cmd/alter/steps.h"
+#include "plugin/ctl/cmd/alter/table.h"
 #include "plugin/ctl/cmd/alter/triggers.h"
+#include "plugin/records/facts.h"
 #include "wsrep/base/alloc.h"
 #include "wsrep/os/clock.h"
+#include "wsrep/os/thread.h"
 
 #include <inttypes.h>
+#include <mysqld_error.h>
+#include <stdatomic.h>
+#include <stdlib.h>
 #include <string.h>
 #include <strings.h>
+
+/* ---- a statement that is not instant ---- */
+
+/* A thread waits for the statement, while a second session shows its progress, and kills it after
+ * Ctrl-C. */
+
+enum alter_built {
+    ALTER_BUILT,
+    NOT_BUILT,   /* no node has changed; the run's node has the error */
+    MAYBE_BUILT, /* the statement may also be running still */
+};
+
+#define POLL_US 50000
+#define FIRST_REPORT_US 2000000
+#define REPORT_US 10000000
+#define CANCEL_US 30000000
+
+struct statement {
+    struct ls_ctl_node *node;
+    const char *sql;
+    bool succeeded;
+    atomic_bool has_ended;
+};
+
+static void *execute(void *statement)
+{
+    struct statement *s = statement;
+
+    s->succeeded = ls_ctl_exec(s->node, "%s", s->sql);
+    atomic_store(&s->has_ended, true);
+    return NULL;
+}
+
+/* Behind a load balancer it may reach another node, where the session's id is another client's. */
+static bool reach_origin(const struct ls_alter_run *r, struct ls_ctl_node *watcher)
+{
+    if ((watcher->mysql != NULL || ls_ctl_connect(watcher)) &&
+        !ls_ctl_status_is(watcher, "wsrep_gcomm_uuid", r->node_uuid)) {
+        ls_ctl_disconnect(watcher);
+    }
+    return watcher->mysql != NULL;
+}
+
+static void show_progress(const struct ls_alter_run *r, struct ls_ctl_node *watcher)
+{
+    bool answers = watcher->mysql != NULL ? ls_ctl_refresh(watcher) : ls_ctl_connect(watcher);
+    json_auto_t *build = answers ? ls_ctl_build_of(watcher, r->db, r->table) : NULL;
+
+    if (build != NULL) {
+        LS_AUTO char *progress = ls_ctl_build_progress(build);
+        ls_ctl_say(LS_CTL_PLAIN, "Building: %s", progress);
+    }
+}
+
+/* The kill is repeated, because the first may come before the statement. */
+static void watch(const struct ls_alter_run *r, struct ls_ctl_node *watcher, struct statement *s)
+{
+    int64_t due_us = ls_clock_us() + FIRST_REPORT_US;
+
+    for (; !atomic_load(&s->has_ended); ls_thread_sleep(POLL_US)) {
+        if (ls_ctl_interrupted() && reach_origin(r, watcher)) {
+            (void)ls_ctl_exec(watcher, "KILL QUERY %lu", r->session);
+        } else if (ls_clock_us() >= due_us) {
+            show_progress(r, watcher);
+            due_us = ls_clock_us() + REPORT_US;
+        }
+    }
+}
+
+static char *definition_on(const struct ls_alter_run *r, struct ls_ctl_node *n)
+{
+    return ls_alter_take_comparable(ls_ctl_rows(n, LS_ALTER_SHOW_COMPARABLE, r->db, r->table));
+}
+
+/* A signal breaks the connection after a second, and the server may take longer to roll back. */
+static bool ends_unchanged(const struct ls_alter_run *r, struct ls_ctl_node *watcher,
+                           const char *before)
+{
+    for (int64_t until_us = ls_clock_us() + CANCEL_US; ls_clock_us() < until_us;
+         ls_thread_sleep(POLL_US)) {
+        if (reach_origin(r, watcher) && !ls_ctl_exec(watcher, "KILL %lu", r->session) &&
+            watcher->error_number == ER_NO_SUCH_THREAD) {
+            LS_AUTO char *after = definition_on(r, watcher);
+            return after != NULL && strcmp(before, after) == 0;
+        }
+    }
+    return false;
+}
+
+/* Runs the statement on the run's node, and shows each node's progress. A signal kills it. */
+static enum alter_built building_run(struct ls_alter_run *r, const char *sql)
+{
+    struct ls_ctl_node *n = r->node;
+    LS_AUTO_NODE struct ls_ctl_node *watcher = ls_ctl_node_new(n->address);
+    LS_AUTO char *before = definition_on(r, n);
+    struct statement s = {.node = n, .sql = sql};
+    ls_thread thread;
+
+    if (before == NULL) {
+        return NOT_BUILT;
+    }
+    if (ls_thread_start(&thread, "ls-alter", execute, &s)) {
+        watch(r, watcher, &s);
+        ls_thread_join(thread);
+    } else {
+        execute(&s);
+    }
+    if (s.succeeded) {
+        return ALTER_BUILT;
+    }
+    if (n->mysql != NULL && n->error_number == ER_QUERY_INTERRUPTED) {
+        /* An applier takes over a statement that is not held, if the kill comes before its turn. */
+        LS_AUTO char *after = reach_origin(r, watcher) ? definition_on(r, watcher) : NULL;
+        return after != NULL && strcmp(before, after) == 0 ? NOT_BUILT : MAYBE_BUILT;
+    }
+    bool is_unchanged = n->mysql == NULL
+                            ? ls_ctl_interrupted() && ends_unchanged(r, watcher, before)
+                            : !ls_alter_undecided(n) && n->error_number != ER_LOCK_DEADLOCK &&
+                                  n->error_number != ER_CONNECTION_KILLED &&
+                                  n->error_number != ER_SERVER_SHUTDOWN;
+    return is_unchanged ? NOT_BUILT : MAYBE_BUILT;
+}
+
+/* ---- the statement of another client ---- */
+
+/* The run's node has caught up, so it is asked first. */
+static const struct ls_ctl_node *find_witness(const struct ls_alter_run *r)
+{
+    LS_EACH_NODE (n, &r->cluster) {
+        json_auto_t *builds = ls_ctl_builds(n);
+        if (builds != NULL) {
+            return n;
+        }
+    }
+    return r->node;
+}
+
+/* Refuses while the table of any client's statement is being built. That may be the same change. */
+static bool building_check_none(struct ls_alter_run *r)
+{
+    json_auto_t *build = ls_ctl_build_of(find_witness(r), r->db, r->table);
+
+    return build == NULL ||
+           REFUSE(r,
+                  "%s from %s is changing it, and goes on even if its client has gone. Wait until "
+                  "lockstepctl status no longer shows it and check SHOW CREATE TABLE, or end it "
+                  "with --cancel",
+                  ls_ctl_json_get(build, "statement"), ls_ctl_json_get(build, "node"));
+}
+
+/* Ends such a statement, except with --dry-run. */
+static bool building_cancel(struct ls_alter_run *r, bool *found)
+{
+    const struct ls_ctl_node *witness = find_witness(r);
+    json_auto_t *build = ls_ctl_build_of(witness, r->db, r->table);
+    LS_AUTO char *seqno = ls_ctl_format("%" PRId64, ls_ctl_json_number(build, "seqno", 0));
+
+    *found = build != NULL;
+    if (build == NULL) {
+        if (witness->provider == LS_CTL_LOCKSTEP &&
+            ls_ctl_status_number(witness, "lockstep_format", 0) == 0) {
+            ls_ctl_warn("without the status plugin, a plain statement is found only when this "
+                        "command runs as root on a node's machine");
+        }
+        return true;
+    }
+    if (!ls_ctl_common.dry_run && !ls_ctl_set_provider_option(r->node, "ddl.cancel", seqno)) {
+        return ls_ctl_provider_refused(r->node)
+                   ? ls_alter_stop(r, LS_ALTER_CUT_OFF,
+                                   "the statement has reached its last step, or the cluster has "
+                                   "not answered in time; see lockstepctl status")
+                   : ls_alter_failed(r, "cancel the statement");
+    }
+    ls_ctl_say(LS_CTL_PLAIN, "%s %s on %s.%s from %s. No node has changed",
+               ls_ctl_common.dry_run ? "Would cancel" : "Cancelled",
+               ls_ctl_json_get(build, "statement"), r->db, r->table,
+               ls_ctl_json_get(build, "node"));
+    return true;
+}
+
+/* ---- the plain statement ---- */
+
+/* One replicated ALTER TABLE, instant or not, whose result is then read on the other nodes. */
+
+struct alter_plain {
+    bool began;           /* a statement that is not instant has been sent */
+    bool changed;         /* the table has the new definition */
+    bool in_doubt;        /* or may have, on some nodes or on all */
+    bool unequal;         /* two nodes have different definitions */
+    json_t *not_compared; /* names of nodes, for json_decref(); NULL unless the statement has run */
+};
+
+#define WHAT "alter the table"
+
+/* With that setting the server copies the table, whatever ALGORITHM says. */
+static bool always_copies(const struct ls_ctl_cluster *c)
+{
+    LS_EACH_NODE (n, c) {
+        if (n->mysql != NULL && strcmp(ls_ctl_variable(n, "alter_algorithm"), "COPY") == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Clears the plan's algorithm if the statement could give each node other values, or if a node
+ * would copy the table. */
+static bool instant_check(struct ls_alter_run *r, struct ls_alter_plan *p)
+{
+    const struct ls_ctl_node *other_zone = NULL;
+
+    if (!ls_alter_plan_columns(r, p) && r->end == LS_ALTER_REFUSED) {
+        r->end = LS_ALTER_GOING; /* a column whose source is not known counts as new */
+    }
+    if (ls_alter_plan_reads_zone(r, p) && !ls_alter_settings_find_other_zone(r, &other_zone)) {
+        return false;
+    }
+    if (other_zone != NULL || ls_alter_has_column(&p->changed, ls_alter_is_unrepeatable) ||
+        always_copies(&r->cluster)) {
+        p->algorithm = NULL;
+    }
+    return r->end == LS_ALTER_GOING;
+}
+
+/* This method does not need the other nodes to accept the account, or to be Synced. */
+static char *other_definition(const struct ls_alter_run *r, size_t index)
+{
+    struct ls_ctl_node *n = r->cluster.nodes[index];
+
+    if (!ls_alter_nodes_is_member(&r->cluster, index) || !ls_ctl_is_synced(n)) {
+        return NULL;
+    }
+    char *text =
+        ls_alter_take_comparable(ls_ctl_rows(n, LS_ALTER_SHOW_COMPARABLE, r->db, r->table));
+    return text == NULL && n->error_number == ER_NO_SUCH_TABLE ? ls_alloc(1) : text;
+}
+
+static bool is_same(const char *a, const char *b)
+{
+    return a != NULL && b != NULL && strcmp(a, b) == 0;
+}
+
+static bool has_own_version(const struct ls_alter_run *r, size_t index)
+{
+    return is_same(ls_ctl_variable(r->cluster.nodes[index], "version"),
+                   ls_ctl_variable(r->node, "version"));
+}
+
+/* Two versions of the server may print one table differently, so only what each node printed before
+ * the statement tells whether it has run there. NULL for a node of the own version. */
+static char **read_other_versions(struct ls_alter_run *r)
+{
+    char **old = ls_alloc(r->cluster.count * sizeof(*old));
+
+    for (size_t i = 1; i < r->cluster.count; i++) {
+        old[i] = has_own_version(r, i) ? NULL : other_definition(r, i);
+    }
+    return old;
+}
+
+static void report_not_compared(const char *name, struct alter_plain *out)
+{
+    json_array_append_new(out->not_compared, ls_ctl_json_text(name));
+    ls_ctl_warn(
+        "the table on %s was not compared. lockstepctl status shows DDL that has failed there",
+        name);
+}
+
+/* A missing node is no member now, but executes the statement in its IST. */
+static void report_unasked(const struct ls_alter_run *r, const struct ls_alter_plan *p,
+                           struct alter_plain *out)
+{
+    LS_AUTO_MEMBERS missing = ls_ctl_members_take(json_array(), ls_ctl_missing(&r->cluster));
+
+    LS_EACH_MEMBER (m, &missing) {
+        if (!m->arbitrator && !m->replica) {
+            report_not_compared(m->name, out);
+        }
+    }
+    if (json_array_size(out->not_compared) > 0 && ls_alter_plan_reads_zone(r, p) &&
+        strcmp(ls_ctl_variable(r->node, "time_zone"), "SYSTEM") == 0) {
+        ls_ctl_warn("the change reads each host's time zone, so a node that was not compared may "
+                    "get other values. Run lockstepctl verify when all nodes are Synced");
+    }
+}
+
+/* The own node is read twice, so that other DDL in between is not taken for a difference. `old` is
+ * the node's entry of read_other_versions(), and `own_old` the own node's earlier definition.
+ * That node must answer: it leaves the cluster if the statement fails on most nodes. */
+static bool compare_with(struct ls_alter_run *r, size_t index, const char *old, const char *own_old,
+                         struct alter_plain *out)
+{
+    const struct ls_ctl_node *n = r->cluster.nodes[index];
+    LS_AUTO char *before = ls_alter_comparable_definition(r, r->table);
+    LS_AUTO char *other = before != NULL ? other_definition(r, index) : NULL;
+    LS_AUTO char *after = before != NULL ? ls_alter_comparable_definition(r, r->table) : NULL;
+    bool equal = is_same(other, before) || is_same(other, after);
+    bool unchanged = is_same(other, old) && !is_same(after, own_old);
+
+    out->unequal = !equal && other != NULL && is_same(before, after) &&
+                   (has_own_version(r, index) || unchanged);
+    if (out->unequal) {
+        ls_alter_stop(r, LS_ALTER_IMPOSSIBLE,
+                      "the table has another definition on %s than on %s. See their error logs, "
+                      "and compare the nodes with lockstepctl verify",
+                      n->name, r->node->name);
+    } else if (!equal && after != NULL) {
+        report_not_compared(n->name, out);
+    }
+    return r->end == LS_ALTER_GOING;
+}
+
+/* What the statement reads, and the server does not replicate, becomes a part of its text. An
+ * applier has the settings of its node at its start. It gets the time in whole seconds, and adds a
+ * fraction of its own. */
+static bool write_statement(struct ls_alter_run *r, const struct ls_alter_plan *p,
+                            struct ls_ctl_buf *sql)
+{
+    bool fraction = ls_alter_has_column(&p->changed, ls_alter_takes_fraction);
+    int64_t now = 0;
+    bool ok = !fraction || ls_alter_number(r, &now, WHAT, "SELECT UNIX_TIMESTAMP() AS n");
+
+    ls_ctl_buf_add(sql, "SET STATEMENT ");
+    if (fraction) {
+        ls_ctl_buf_add(sql, "timestamp=%" PRId64 ", ", now);
+    }
+    if (fraction || ls_alter_has_column(&p->changed, ls_alter_takes_session) ||
+        ls_alter_plan_reads_zone(r, p)) {
+        ls_alter_settings_add_for_values(r, sql);
+        ls_ctl_buf_add(sql, ", ");
+    }
+    ls_alter_settings_add_for_appliers(r, sql);
+    ls_ctl_buf_add(sql, " FOR ALTER TABLE %s ", r->quoted.text);
+    /* Only a build is cancelled if one node's table does not allow this. Otherwise that node would
+     * fail, for no gain. */
+    if (p->method == LS_ALTER_BY_ONLINE && p->ahead.in_place && p->ahead.obstacle == NULL) {
+        ls_ctl_buf_add(sql, "ALGORITHM=INPLACE, LOCK=NONE, ");
+    }
+    ls_alter_settings_add_clauses(r, sql);
+    if (!ls_alter_plan_is_plain(p)) {
+        ls_ctl_buf_add(sql, LS_STATEMENT_OWN_ALGORITHM "%s", p->algorithm);
+    }
+    return ok;
+}
+
+static bool refuses_algorithm(const struct ls_ctl_node *n)
+{
+    return n->error_number == ER_ALTER_OPERATION_NOT_SUPPORTED ||
+           n->error_number == ER_ALTER_OPERATION_NOT_SUPPORTED_REASON;
+}
+
+static bool execute_slow(struct ls_alter_run *r, struct ls_alter_plan *p, const char *sql,
+                         struct alter_plain *out)
+{
+    if (!ls_alter_use_plain_session(r)) {
+        return false;
+    }
+    enum alter_built result = building_run(r, sql);
+    if (result == NOT_BUILT && p->method == LS_ALTER_BY_ONLINE && p->without_lock &&
+        refuses_algorithm(r->node)) {
+        ls_ctl_say(LS_CTL_PLAIN, "The table does not allow what its empty copy did: %s",
+                   r->node->error);
+        p->without_lock = false;
+        p->method = LS_ALTER_UNDECIDED;
+        p->ahead.in_place = false;
+        return ls_alter_prepare_session(r);
+    }
+    out->began = true;
+    out->changed = result == ALTER_BUILT;
+    out->in_doubt = result == MAYBE_BUILT;
+    return out->changed ? r->change.step_of == NULL || ls_alter_prepare_session(r)
+                        : ls_alter_failed(r, WHAT);
+}
+
+static bool execute_instant(struct ls_alter_run *r, struct ls_alter_plan *p, const char *sql,
+                            struct alter_plain *out)
+{
+    struct ls_ctl_node *n = r->node;
+
+    out->changed = ls_ctl_exec(n, "%s", sql);
+    if (out->changed) {
+        return true;
+    }
+    if (refuses_algorithm(n)) {
+        p->algorithm = NULL;
+        p->method = LS_ALTER_UNDECIDED;
+        return true;
+    }
+    out->in_doubt = n->mysql == NULL || ls_alter_undecided(n) || ls_alter_conflicted(n);
+    return ls_alter_failed(r, WHAT);
+}
+
+/* Runs the statement. Clears the plan's method and what it rested on, and changes nothing, if the
+ * table does not allow what its empty copy did: it may have an older row format, or the hidden
+ * column of a FULLTEXT index that was dropped. */
+static bool plain_make(struct ls_alter_run *r, struct ls_alter_plan *p, struct alter_plain *out)
+{
+    LS_AUTO_BUF struct ls_ctl_buf sql = {};
+    LS_AUTO char *own_old = ls_alter_comparable_definition(r, r->table);
+    LS_AUTO char **old = read_other_versions(r);
+    bool ok = own_old != NULL && write_statement(r, p, &sql) &&
+              (ls_alter_plan_is_plain(p) ? execute_slow : execute_instant)(r, p, sql.text, out);
+
+    if (out->changed) {
+        out->not_compared = json_array();
+        for (size_t i = 1; ok && i < r->cluster.count; i++) {
+            ok = compare_with(r, i, old[i], own_old, out);
+        }
+        report_unasked(r, p, out);
+        out->changed = ok;
+        out->in_doubt = !ok;
+    }
+    for (size_t i = 0; i < r->cluster.count; i++) {
+        free(old[i]);
+    }
+    return ok;
+}
+
+/* ---- the choice of the method ---- */
+
+/* The checks refuse as everywhere in this folder, and a refusal of one method leads to the next. */
+
+/* "online" and so on; NULL for LS_ALTER_UNDECIDED. */
+static const char *method_name(enum ls_alter_method method)
+{
+    static const char *const names[] = {[LS_ALTER_BY_INSTANT] = "instant",
+                                        [LS_ALTER_BY_ONLINE] = "online",
+                                        [LS_ALTER_BY_COPY] = "copy",
+                                        [LS_ALTER_BY_FENCE] = "fenced"};
+
+    return names[method];
+}
+
+/* The server goes on from the table's counter, unless the column that had it is dropped. */
+static bool moves_counter(const struct ls_alter_plan *p)
+{
+    bool gives = false, takes = false;
+
+    LS_EACH_COLUMN(c, &p->changed.columns)
+    {
+        bool had = c->source != NULL && c->source->is_auto_increment;
+        gives = gives || (had && !c->is_auto_increment);
+        takes = takes || (!had && c->is_auto_increment);
+    }
+    return gives && takes;
+}
+
+/* The statement must give every node the same rows, unless it is made in steps. */
+static bool check_values(struct ls_alter_run *r, const struct ls_alter_plan *p)
+{
+    if (moves_counter(p) && !r->change.sets_counter) {
+        return REFUSE(r, "each node would number the rows from its own AUTO_INCREMENT counter. Add "
+                         "AUTO_INCREMENT=N to the change");
+    }
+    return ls_alter_settings_check_zone(r);
+}
+
+/* The appliers of such a server take their own time. */
+static bool check_time(struct ls_alter_run *r, const struct ls_alter_plan *p)
+{
+    const char *clock = ls_ctl_variable(r->node, "secure_timestamp");
+
+    return !ls_alter_has_column(&p->changed, ls_alter_takes_time) ||
+           (strcmp(clock, "YES") != 0 && strcmp(clock, "REPLICATION") != 0) ||
+           REFUSE(r,
+                  "with secure_timestamp=%s, each node would fill a new column with its own "
+                  "time. " LS_ALTER_BY_HAND,
+                  clock);
+}
+
+static bool check_provider(struct ls_alter_run *r)
+{
+    LS_EACH_NODE (n, &r->cluster) {
+        if (n->mysql != NULL && n->provider != LS_CTL_LOCKSTEP) {
+            return REFUSE(r, "%s does not run Lockstep", n->name);
+        }
+    }
+    return true;
+}
+
+/* Writes wait for the whole statement on a small table, but no longer than for the DDL of a copy.
+ */
+static bool check_online(struct ls_alter_run *r, struct ls_alter_plan *p)
+{
+    const struct ls_alter_ahead *a = &p->ahead;
+
+    return check_provider(r) &&
+           (a->obstacle == NULL || a->is_small ||
+            REFUSE(r, "the statement would stop all writes, because %s", a->obstacle)) &&
+           (a->locked == NULL || REFUSE(r, "the server cannot make it without a lock")) &&
+           check_time(r, p) && check_values(r, p);
+}
+
+static bool check_fenced(struct ls_alter_run *r, struct ls_alter_plan *p)
+{
+    p->in_steps = ls_alter_steps_needed(p) && !r->change.sorts;
+    if (p->in_steps && r->change.step_of != NULL) {
+        return REFUSE(r, "another statement has altered the table meanwhile");
+    }
+    return (!p->in_steps || ls_alter_steps_check(r, p)) && check_time(r, p) && check_values(r, p) &&
+           check_provider(r);
+}
+
+static bool check_table(struct ls_alter_run *r, const struct ls_alter_plan *p)
+{
+    const char *engine =
+        strcmp(p->original.engine, "InnoDB") != 0 ? p->original.engine : p->changed.engine;
+
+    if (strcmp(engine, "InnoDB") != 0) {
+        return REFUSE(r, "only InnoDB tables can be altered under writes, not %s. %s", engine,
+                      LS_ALTER_ALTERNATIVE);
+    }
+    if (ls_alter_has_primary_key(&p->original) && !ls_alter_has_primary_key(&p->changed) &&
+        r->change.step_of == NULL) {
+        return REFUSE(r, "the changed table would have no primary key, which replication needs. "
+                         "Add one in the same change");
+    }
+    return true;
+}
+
+/* The user's own ALTER TABLE is no way around check_values(). It also lacks the settings and the
+ * time that this command gives to all nodes. */
+static bool refuse_all(struct ls_alter_run *r, const struct ls_alter_plan *p)
+{
+    bool same_rows = !ls_alter_has_column(&p->changed, ls_alter_takes_session) &&
+                     !ls_alter_has_column(&p->changed, ls_alter_takes_fraction) &&
+                     !ls_alter_has_column(&p->changed, ls_alter_stores_session) &&
+                     !ls_alter_steps_needed(p) && check_values(r, p);
+
+    r->end = r->end == LS_ALTER_REFUSED ? LS_ALTER_GOING : r->end;
+    return REFUSE(r, "no method can make the change. %s%s", p->passed_over.text,
+                  same_rows ? LS_ALTER_ALTERNATIVE
+                            : "A plain ALTER TABLE may leave the nodes with different rows");
+}
+
+/* Sets the plan's method to the first of online, copy and fenced that can make the change, or
+ * refuses. `only` allows one method, unless it is LS_ALTER_UNDECIDED. */
+static bool method_choose(struct ls_alter_run *r, struct ls_alter_plan *p,
+                          enum ls_alter_method only, bool copy_first)
+{
+    static bool (*const checks[])(struct ls_alter_run *, struct ls_alter_plan *) = {
+        [LS_ALTER_BY_ONLINE] = check_online,
+        [LS_ALTER_BY_COPY] = ls_alter_plan_copy,
+        [LS_ALTER_BY_FENCE] = check_fenced};
+    const enum ls_alter_method order[] = {copy_first ? LS_ALTER_BY_COPY : LS_ALTER_BY_ONLINE,
+                                          copy_first ? LS_ALTER_BY_ONLINE : LS_ALTER_BY_COPY,
+                                          LS_ALTER_BY_FENCE};
+
+    if (!check_table(r, p) || !ls_alter_plan_columns(r, p) ||
+        !ls_alter_nodes_reach(r, LS_ALTER_REFUSED) || !ls_alter_ahead_plan(r, p)) {
+        return false;
+    }
+    for (size_t i = 0; i < sizeof(order) / sizeof(order[0]); i++) {
+        if (only != LS_ALTER_UNDECIDED && only != order[i]) {
+            continue;
+        }
+        if (checks[order[i]](r, p)) {
+            p->method = order[i];
+            return true;
+        }
+        if (r->end != LS_ALTER_REFUSED) {
+            return false;
+        }
+        ls_ctl_buf_add(&p->passed_over, "Not %s: %s. ", method_name(order[i]), r->why.text);
+        r->end = LS_ALTER_GOING;
+    }
+    return refuse_all(r, p);
+}
+
+/* ---- the command ---- */
 
 #define CHUNK_US 40000
 
@@ -47,7 +626,7 @@ struct alter {
     struct ls_alter_run run;
     struct ls_alter_plan plan;
     struct ls_alter_job job;
-    struct ls_alter_plain plain;
+    struct alter_plain plain;
     struct ls_alter_copy copy;
     struct ls_alter_steps steps;
     enum ls_alter_method only; /* --method */
@@ -148,7 +727,7 @@ static bool run_plain(struct alter *a)
     if ((a->remains && !remove_earlier(a, true)) || !ls_alter_sleep(&a->run, 0)) {
         return false;
     }
-    bool ok = ls_alter_plain_make(&a->run, &a->plan, &a->plain);
+    bool ok = plain_make(&a->run, &a->plan, &a->plain);
     a->changed = a->plain.changed;
     a->in_doubt = a->plain.in_doubt;
     return ok;
@@ -246,7 +825,7 @@ static bool run_copy(struct alter *a)
 
 static void print_waits(const struct ls_alter_plan *p)
 {
-    const char *name = ls_alter_method_name(p->method);
+    const char *name = method_name(p->method);
     LS_AUTO_BUF struct ls_ctl_buf names = {};
 
     LS_EACH_JSON (pair, p->ahead.locked) {
@@ -345,7 +924,7 @@ static bool run_slow(struct alter *a)
                       "the change cannot be made instantly. Run it without --method=instant");
     }
     enum ls_alter_method only = a->run.change.step_of != NULL ? LS_ALTER_BY_FENCE : a->only;
-    return ls_alter_method_choose(&a->run, &a->plan, only, copy_first) &&
+    return method_choose(&a->run, &a->plan, only, copy_first) &&
            (a->plan.method != LS_ALTER_BY_COPY || (a->job.owned && is_resumable(&a->job)) ||
             ls_alter_nodes_may_copy(&a->run)) &&
            (ls_ctl_common.dry_run || !a->plan.super || ls_alter_plan_tidy(&a->run)) &&
@@ -361,9 +940,9 @@ static bool make(void *alter)
 
     ls_alter_plan_free(&a->plan);
     json_decref(a->plain.not_compared);
-    a->plain = (struct ls_alter_plain){};
+    a->plain = (struct alter_plain){};
     return ls_alter_plan_try(r, &a->plan) &&
-           (a->plan.algorithm == NULL || ls_alter_instant_check(r, &a->plan)) &&
+           (a->plan.algorithm == NULL || instant_check(r, &a->plan)) &&
            (a->plan.algorithm == NULL || run_instant(a)) &&
            (a->plan.algorithm != NULL || run_slow(a)) &&
            (a->plan.method != LS_ALTER_UNDECIDED || run_slow(a));
@@ -386,9 +965,9 @@ static bool take_over_steps(struct alter *a)
 static bool meet_build(struct alter *a)
 {
     if (!cancel) {
-        return ls_alter_building_check_none(&a->run);
+        return building_check_none(&a->run);
     }
-    a->in_doubt = !ls_alter_building_cancel(&a->run, &a->met_build);
+    a->in_doubt = !building_cancel(&a->run, &a->met_build);
     return !a->in_doubt;
 }
 
@@ -555,7 +1134,7 @@ static enum ls_ctl_exit report(const struct alter *a)
     ls_ctl_print_json(
         json_pack("{s:o, s:o, s:o, s:o, s:b, s:b, s:b, s:b, s:I, s:f, s:O*, s:o*}", "schema",
                   ls_ctl_json_text(r->db), "table", ls_ctl_json_text(r->table), "method",
-                  ls_ctl_json_text(ls_alter_method_name(a->plan.method)), "changed",
+                  ls_ctl_json_text(method_name(a->plan.method)), "changed",
                   a->in_doubt ? json_null() : json_boolean(a->changed), "resumed", a->resumed,
                   "unfinished", a->remains, "built_ahead", is_built_ahead, "blocks_writes",
                   a->blocks, "copied_rows", (json_int_t)a->copy.copied, "seconds",
@@ -571,7 +1150,7 @@ static enum ls_ctl_exit read_arguments(struct alter *a, const struct ls_ctl_list
 
     for (enum ls_alter_method m = LS_ALTER_BY_INSTANT; method != NULL && m <= LS_ALTER_BY_FENCE;
          m++) {
-        a->only = strcasecmp(method, ls_alter_method_name(m)) == 0 ? m : a->only;
+        a->only = strcasecmp(method, method_name(m)) == 0 ? m : a->only;
     }
     if (method != NULL && a->only == LS_ALTER_UNDECIDED) {
         return ls_ctl_fail(LS_CTL_USAGE, "--method is instant, online, copy or fenced, not '%s'",
