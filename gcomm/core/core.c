@@ -255,7 +255,7 @@ static void on_message(struct ls_core *c, const struct ls_event *ev)
         core_site_on_epoch(c, p);
         break;
     case LS_MSG_CHANGE:
-        if (m->u.change.kind == LS_CHANGE_SITE || m->u.change.kind == LS_CHANGE_SUPERSEDED) {
+        if (m->u.change.kind == LS_RECONFIG_SITE || m->u.change.kind == LS_RECONFIG_SUPERSEDED) {
             core_site_on_change(c, p, m);
         } else if (!core_keys_on_message(c, p, m)) {
             core_member_requests_on_message(c, p, m);

@@ -56,7 +56,7 @@ void core_format_request(struct ls_core *c, uint16_t format)
         core_reconfigure_propose(c);
     } else if (!ls_uuid_is_zero(&c->leader_id)) {
         struct ls_msg *m = core_send(c, &c->leader_id, LS_MSG_CHANGE);
-        m->u.change.kind = LS_CHANGE_FORMAT;
+        m->u.change.kind = LS_RECONFIG_FORMAT;
         m->u.change.id = c->me.id;
         m->u.change.value = format;
     }

@@ -12,7 +12,7 @@
 /* A request that lasted would remove a node that has returned, when it next stops. */
 constexpr int64_t REQUEST_US = 1'000'000;
 
-static void send_change(struct ls_core *c, const struct ls_uuid *to, enum ls_change_kind kind,
+static void send_change(struct ls_core *c, const struct ls_uuid *to, enum ls_reconfig_kind kind,
                         const struct ls_node_key *node)
 {
     struct ls_msg *m = core_send(c, to, LS_MSG_CHANGE);
@@ -25,7 +25,7 @@ static void send_change(struct ls_core *c, const struct ls_uuid *to, enum ls_cha
 
 static void send_key(struct ls_core *c, const struct ls_uuid *to)
 {
-    send_change(c, to, LS_CHANGE_KEY, &(struct ls_node_key){c->me.id, c->keys.own});
+    send_change(c, to, LS_RECONFIG_KEY, &(struct ls_node_key){c->me.id, c->keys.own});
 }
 
 /* A revoked key never comes into use again. */
@@ -91,20 +91,20 @@ void core_keys_request_removal(struct ls_core *c, const struct ls_node_key *node
         c->keys.removal_until_us = c->now_us + REQUEST_US;
         core_reconfigure_propose(c);
     } else if (!ls_uuid_is_zero(&c->leader_id)) {
-        send_change(c, &c->leader_id, LS_CHANGE_REMOVE, node);
+        send_change(c, &c->leader_id, LS_RECONFIG_REMOVE, node);
     }
 }
 
 bool core_keys_on_message(struct ls_core *c, struct peer *p, const struct ls_msg *m)
 {
-    if (m->u.change.kind == LS_CHANGE_KEY) {
+    if (m->u.change.kind == LS_RECONFIG_KEY) {
         p->key_known = true;
         p->key = m->u.change.key;
-    } else if (m->u.change.kind == LS_CHANGE_REMOVE && c->role == LS_ROLE_LEADER &&
+    } else if (m->u.change.kind == LS_RECONFIG_REMOVE && c->role == LS_ROLE_LEADER &&
                core_peers_is_member(c, &p->id)) {
         core_keys_request_removal(c, &(struct ls_node_key){m->u.change.id, m->u.change.key});
     }
-    return ls_change_has_key(m->u.change.kind);
+    return ls_reconfig_has_key(m->u.change.kind);
 }
 
 bool core_keys_have_news(const struct ls_core *c)

@@ -53,7 +53,7 @@ void core_member_requests_evictions_committed(struct ls_core *c)
 }
 
 static struct ls_msg *send_change(struct ls_core *c, const struct ls_uuid *to,
-                                  enum ls_change_kind kind, const struct ls_uuid *id)
+                                  enum ls_reconfig_kind kind, const struct ls_uuid *id)
 {
     struct ls_msg *m = core_send(c, to, LS_MSG_CHANGE);
 
@@ -89,7 +89,7 @@ void core_member_requests_evict(struct ls_core *c, const struct ls_uuid *id)
     }
     for (uint32_t i = 0; i < c->peer_count; i++) {
         if (c->peers[i].up && core_peers_is_member(c, &c->peers[i].id)) {
-            send_change(c, &c->peers[i].id, LS_CHANGE_EVICT, id);
+            send_change(c, &c->peers[i].id, LS_RECONFIG_EVICT, id);
         }
     }
     take_eviction(c, id);
@@ -113,7 +113,7 @@ void core_member_requests_tick(struct ls_core *c)
         return;
     }
     c->change_asked_us = c->now_us;
-    send_change(c, &c->leader_id, LS_CHANGE_WEIGHT, &c->me.id)->u.change.value = c->me.weight;
+    send_change(c, &c->leader_id, LS_RECONFIG_WEIGHT, &c->me.id)->u.change.value = c->me.weight;
 }
 
 void core_member_requests_on_message(struct ls_core *c, struct peer *p, const struct ls_msg *m)
@@ -121,32 +121,33 @@ void core_member_requests_on_message(struct ls_core *c, struct peer *p, const st
     if (!core_peers_is_member(c, &p->id)) {
         return;
     }
-    if (m->u.change.kind == LS_CHANGE_EVICT && c->role == LS_ROLE_LEADER &&
+    if (m->u.change.kind == LS_RECONFIG_EVICT && c->role == LS_ROLE_LEADER &&
         ls_uuid_equal(&m->u.change.id, &c->me.id)) {
         core_log(c, LS_LOGGER_WARN,
                  "evs.evict on node %s names this node, which is the leader. Transferring "
                  "leadership; the next leader evicts this node",
                  LS_UUID_STR(&p->id));
         core_members_transfer_to_best(c);
-    } else if (m->u.change.kind == LS_CHANGE_FORMAT) {
+    } else if (m->u.change.kind == LS_RECONFIG_FORMAT) {
         if (c->role == LS_ROLE_LEADER && m->u.change.value <= LS_RECORD_FORMAT) {
             core_format_request(c, (uint16_t)m->u.change.value);
         }
-    } else if (m->u.change.kind >= LS_CHANGE_WRITER && m->u.change.kind <= LS_CHANGE_ENGINES_KEEP) {
+    } else if (m->u.change.kind >= LS_RECONFIG_WRITER &&
+               m->u.change.kind <= LS_RECONFIG_ENGINES_KEEP) {
         core_plan_request(
             c, &p->id,
             &(struct ls_plan_request){m->u.change.kind, m->u.change.id, m->u.change.value});
-    } else if (m->u.change.kind == LS_CHANGE_FORGET) {
+    } else if (m->u.change.kind == LS_RECONFIG_FORGET) {
         if (c->role == LS_ROLE_LEADER) {
             core_missing_request_forget(c, &m->u.change.id);
         }
-    } else if (m->u.change.kind == LS_CHANGE_ROLE) {
+    } else if (m->u.change.kind == LS_RECONFIG_ROLE) {
         if (c->role == LS_ROLE_LEADER) {
             core_roles_request(c, &m->u.change.id, m->u.change.value != 0);
         }
-    } else if (m->u.change.kind == LS_CHANGE_EVICT) {
+    } else if (m->u.change.kind == LS_RECONFIG_EVICT) {
         take_eviction(c, &m->u.change.id);
-    } else if (m->u.change.kind == LS_CHANGE_WEIGHT && c->role == LS_ROLE_LEADER &&
+    } else if (m->u.change.kind == LS_RECONFIG_WEIGHT && c->role == LS_ROLE_LEADER &&
                m->u.change.value <= UINT8_MAX && ls_uuid_equal(&m->u.change.id, &p->id)) {
         p->wants_weight = true;
         p->weight = (uint8_t)m->u.change.value;

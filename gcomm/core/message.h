@@ -29,7 +29,7 @@ enum ls_msg_type {
     LS_MSG_LEAVE = 15,    /* asks for the sender's removal */
     LS_MSG_CAMPAIGN = 16, /* leadership transfer: campaign now (Raft's TimeoutNow) */
     LS_MSG_EPOCH = 17,    /* the sender's cluster state UUID and epoch (rule 17, epochs) */
-    LS_MSG_CHANGE = 18,   /* a member's request; see enum ls_change_kind */
+    LS_MSG_CHANGE = 18,   /* a member's request; see enum ls_reconfig_kind */
     LS_MSG_SPARE = 19,    /* leader to an arbitrator: how far it may purge its log */
     /* Where the sender's log starts (rule 30, a leader that can serve the IST). */
     LS_MSG_REACH = 20,
@@ -117,47 +117,47 @@ enum ls_reach_flag {
     LS_REACH_OFFERED = 1, /* as the leader, the sender would serve an IST from its log */
 };
 
-enum ls_change_kind {
-    LS_CHANGE_WEIGHT = 1,     /* `value` is the weight of `id` from now on */
-    LS_CHANGE_EVICT = 2,      /* evict `id`; zero: lift all evictions */
-    LS_CHANGE_FORMAT = 3,     /* raise the cluster to the format `value` */
-    LS_CHANGE_FORGET = 4,     /* stop expecting the missing node `id` */
-    LS_CHANGE_ROLE = 5,       /* `id` is to be a replica (`value` 1) or a voter */
-    LS_CHANGE_KEY = 12,       /* `key` is the sender's from now on */
-    LS_CHANGE_REMOVE = 13,    /* remove `id` for good, and revoke `key` */
-    LS_CHANGE_SITE = 8,       /* move the votes to the site of the member `id` */
-    LS_CHANGE_SUPERSEDED = 9, /* the epoch `id` was taken over by the generation `value` */
+enum ls_reconfig_kind {
+    LS_RECONFIG_WEIGHT = 1,     /* `value` is the weight of `id` from now on */
+    LS_RECONFIG_EVICT = 2,      /* evict `id`; zero: lift all evictions */
+    LS_RECONFIG_FORMAT = 3,     /* raise the cluster to the format `value` */
+    LS_RECONFIG_FORGET = 4,     /* stop expecting the missing node `id` */
+    LS_RECONFIG_ROLE = 5,       /* `id` is to be a replica (`value` 1) or a voter */
+    LS_RECONFIG_KEY = 12,       /* `key` is the sender's from now on */
+    LS_RECONFIG_REMOVE = 13,    /* remove `id` for good, and revoke `key` */
+    LS_RECONFIG_SITE = 8,       /* move the votes to the site of the member `id` */
+    LS_RECONFIG_SUPERSEDED = 9, /* the epoch `id` was taken over by the generation `value` */
     /* With the version of the plan as `value` (rule 54, the operator's plan): */
-    LS_CHANGE_WRITER = 16,    /* `id` is the preferred writer; zero: none is */
-    LS_CHANGE_TAKE_TURN = 17, /* `id`, the sender, takes the turn to restart if that is free */
-    LS_CHANGE_END_TURN = 18,
+    LS_RECONFIG_WRITER = 16,    /* `id` is the preferred writer; zero: none is */
+    LS_RECONFIG_TAKE_TURN = 17, /* `id`, the sender, takes the turn to restart if that is free */
+    LS_RECONFIG_END_TURN = 18,
     /* The same; `id` is the sender (rule 65, the switch): */
-    LS_CHANGE_TRANSPARENT_ON = 19,
-    LS_CHANGE_TRANSPARENT_OFF = 20,
+    LS_RECONFIG_TRANSPARENT_ON = 19,
+    LS_RECONFIG_TRANSPARENT_OFF = 20,
     /* The same, in the order of enum ls_engine_policy: */
-    LS_CHANGE_ENGINES_CONVERT = 21,
-    LS_CHANGE_ENGINES_REFUSE = 22,
-    LS_CHANGE_ENGINES_KEEP = 23,
+    LS_RECONFIG_ENGINES_CONVERT = 21,
+    LS_RECONFIG_ENGINES_REFUSE = 22,
+    LS_RECONFIG_ENGINES_KEEP = 23,
 };
 
 /* Returns the value of cluster.other_engines that a change asks for; 0: it is another change. */
-static inline uint8_t ls_change_other_engines(uint8_t kind)
+static inline uint8_t ls_reconfig_other_engines(uint8_t kind)
 {
-    return kind >= LS_CHANGE_ENGINES_CONVERT && kind <= LS_CHANGE_ENGINES_KEEP
-               ? (uint8_t)(kind - LS_CHANGE_ENGINES_CONVERT + 1)
+    return kind >= LS_RECONFIG_ENGINES_CONVERT && kind <= LS_RECONFIG_ENGINES_KEEP
+               ? (uint8_t)(kind - LS_RECONFIG_ENGINES_CONVERT + 1)
                : 0;
 }
 
 struct ls_plan_request {
-    uint8_t kind; /* enum ls_change_kind */
+    uint8_t kind; /* enum ls_reconfig_kind */
     struct ls_uuid id;
     uint32_t version;
 };
 
 /* Whether a CHANGE of this kind ends with a key. */
-static inline bool ls_change_has_key(uint8_t kind)
+static inline bool ls_reconfig_has_key(uint8_t kind)
 {
-    return kind == LS_CHANGE_KEY || kind == LS_CHANGE_REMOVE;
+    return kind == LS_RECONFIG_KEY || kind == LS_RECONFIG_REMOVE;
 }
 
 enum ls_append_flag {
@@ -257,10 +257,10 @@ struct ls_msg {
             uint8_t primary; /* the sender belongs to a primary component */
         } epoch;
         struct {
-            uint8_t kind; /* enum ls_change_kind */
+            uint8_t kind; /* enum ls_reconfig_kind */
             struct ls_uuid id;
             uint32_t value;
-            struct ls_key_id key; /* only if ls_change_has_key() */
+            struct ls_key_id key; /* only if ls_reconfig_has_key() */
         } change;
         struct {
             uint64_t index; /* every voter with data holds it, on disk where log.sync says so */

@@ -111,7 +111,7 @@ void core_missing_request_forget(struct ls_core *c, const struct ls_uuid *id)
     } else if (!ls_uuid_is_zero(&c->leader_id)) {
         struct ls_msg *m = core_send(c, &c->leader_id, LS_MSG_CHANGE);
 
-        m->u.change.kind = LS_CHANGE_FORGET;
+        m->u.change.kind = LS_RECONFIG_FORGET;
         m->u.change.id = *id;
         m->u.change.value = 0;
     }

@@ -28,7 +28,7 @@ static bool set_writer(const struct ls_config *config, const struct ls_uuid *id,
 
 static bool is_switch(uint8_t kind)
 {
-    return kind == LS_CHANGE_TRANSPARENT_ON || kind == LS_CHANGE_TRANSPARENT_OFF;
+    return kind == LS_RECONFIG_TRANSPARENT_ON || kind == LS_RECONFIG_TRANSPARENT_OFF;
 }
 
 /* A request holds only for the version of the plan that its sender saw. So one that was repeated or
@@ -37,13 +37,13 @@ static bool apply(const struct ls_config *config, const struct ls_plan_request *
                   int64_t next_seqno, struct ls_cluster_plan *plan)
 {
     const struct ls_member *m = ls_config_find(config, &r->id);
-    const uint8_t engines = ls_change_other_engines(r->kind);
+    const uint8_t engines = ls_reconfig_other_engines(r->kind);
 
     if (r->version != plan->version) {
         return false;
     }
     if (is_switch(r->kind)) {
-        const bool on = r->kind == LS_CHANGE_TRANSPARENT_ON;
+        const bool on = r->kind == LS_RECONFIG_TRANSPARENT_ON;
 
         if (on == (plan->transparent_since != 0)) {
             return false;
@@ -54,13 +54,13 @@ static bool apply(const struct ls_config *config, const struct ls_plan_request *
             return false;
         }
         plan->other_engines = engines;
-    } else if (r->kind == LS_CHANGE_TAKE_TURN && m != NULL && ls_uuid_is_zero(&plan->turn)) {
+    } else if (r->kind == LS_RECONFIG_TAKE_TURN && m != NULL && ls_uuid_is_zero(&plan->turn)) {
         plan->turn = m->id;
         plan->turn_incarnation = m->incarnation;
-    } else if (r->kind == LS_CHANGE_END_TURN && m != NULL && ls_uuid_equal(&plan->turn, &m->id)) {
+    } else if (r->kind == LS_RECONFIG_END_TURN && m != NULL && ls_uuid_equal(&plan->turn, &m->id)) {
         plan->turn = ls_uuid_zero;
         plan->turn_incarnation = 0;
-    } else if (r->kind != LS_CHANGE_WRITER || !set_writer(config, &r->id, plan)) {
+    } else if (r->kind != LS_RECONFIG_WRITER || !set_writer(config, &r->id, plan)) {
         return false;
     }
     plan->version++;
@@ -83,13 +83,13 @@ bool core_plan_needs_view(const struct ls_core *c)
 {
     const uint8_t kind = c->plan_request.kind;
 
-    return (is_switch(kind) || ls_change_other_engines(kind) != 0) && core_plan_has_request(c);
+    return (is_switch(kind) || ls_reconfig_other_engines(kind) != 0) && core_plan_has_request(c);
 }
 
 void core_plan_request(struct ls_core *c, const struct ls_uuid *from,
                        const struct ls_plan_request *r)
 {
-    if (!core_is_primary(c) || (r->kind != LS_CHANGE_WRITER && !ls_uuid_equal(from, &r->id)) ||
+    if (!core_is_primary(c) || (r->kind != LS_RECONFIG_WRITER && !ls_uuid_equal(from, &r->id)) ||
         !would_apply(c, r)) {
         return;
     }

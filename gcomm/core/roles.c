@@ -138,7 +138,7 @@ void core_roles_request(struct ls_core *c, const struct ls_uuid *id, bool replic
     } else if (!ls_uuid_is_zero(&c->leader_id)) {
         struct ls_msg *m = core_send(c, &c->leader_id, LS_MSG_CHANGE);
 
-        m->u.change.kind = LS_CHANGE_ROLE;
+        m->u.change.kind = LS_RECONFIG_ROLE;
         m->u.change.id = *id;
         m->u.change.value = replica;
     }

@@ -98,7 +98,7 @@ static void request_switch(struct ls_core *c, const struct ls_uuid *member)
         struct ls_msg *request = core_send(c, &c->leader_id, LS_MSG_CHANGE);
 
         memcpy(c->site.switch_to, m->site, sizeof(c->site.switch_to));
-        request->u.change.kind = LS_CHANGE_SITE;
+        request->u.change.kind = LS_RECONFIG_SITE;
         request->u.change.id = *member;
         request->u.change.value = 0;
     }
@@ -311,7 +311,7 @@ static void pass_on(struct ls_core *c, const struct peer *p)
     if (p->up && core_site_is_superseded(c) && core_site_is_outdated(c, p)) {
         struct ls_msg *m = core_send(c, &p->id, LS_MSG_CHANGE);
 
-        m->u.change.kind = LS_CHANGE_SUPERSEDED;
+        m->u.change.kind = LS_RECONFIG_SUPERSEDED;
         m->u.change.id = c->latest.epoch_id;
         m->u.change.value = (uint32_t)c->site.superseded_by;
     }
@@ -361,7 +361,7 @@ void core_site_on_declined(struct ls_core *c, const struct ls_uuid *leader)
 
 void core_site_on_change(struct ls_core *c, const struct peer *p, const struct ls_msg *m)
 {
-    if (m->u.change.kind == LS_CHANGE_SUPERSEDED) {
+    if (m->u.change.kind == LS_RECONFIG_SUPERSEDED) {
         if (is_known(c, p)) {
             give_way(c, p,
                      ls_epoch_rank((uint64_t)m->u.change.value * LS_EPOCH_LEAP, &m->u.change.id));

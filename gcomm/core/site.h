@@ -33,7 +33,7 @@ bool core_site_is_superseded(const struct ls_core *c);
 void core_site_on_epoch(struct ls_core *c, const struct peer *p);
 /* LS_EV_DECLINED. */
 void core_site_on_declined(struct ls_core *c, const struct ls_uuid *leader);
-/* LS_CHANGE_SITE and LS_CHANGE_SUPERSEDED. */
+/* LS_RECONFIG_SITE and LS_RECONFIG_SUPERSEDED. */
 void core_site_on_change(struct ls_core *c, const struct peer *p, const struct ls_msg *m);
 /* Whether the peer's log lacks a takeover that this node knows of. */
 bool core_site_is_outdated(const struct ls_core *c, const struct peer *p);

@@ -517,7 +517,7 @@ static void put_body(struct ls_writer *w, const struct ls_msg *m, const struct l
         ls_put_u8(w, m->u.change.kind);
         ls_put_bytes(w, m->u.change.id.b, sizeof(m->u.change.id.b));
         ls_put_u32(w, m->u.change.value);
-        if (ls_change_has_key(m->u.change.kind)) {
+        if (ls_reconfig_has_key(m->u.change.kind)) {
             ls_put_bytes(w, m->u.change.key.b, sizeof(m->u.change.key.b));
         }
         break;
@@ -628,7 +628,7 @@ static enum ls_rc get_plain(struct ls_wire_decoder *d, struct ls_reader *r, stru
         m->u.change.kind = ls_get_u8(r);
         ls_get_bytes(r, m->u.change.id.b, sizeof(m->u.change.id.b));
         m->u.change.value = ls_get_u32(r);
-        if (ls_change_has_key(m->u.change.kind)) {
+        if (ls_reconfig_has_key(m->u.change.kind)) {
             ls_get_bytes(r, m->u.change.key.b, sizeof(m->u.change.key.b));
         }
         break;

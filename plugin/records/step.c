@@ -150,10 +150,10 @@ static enum ls_ddl_next long_work(struct ls_ddl *d, const struct ls_ddl_event *e
 static void report(struct ls_ddl *d, const struct ls_ddl_ending *e)
 {
     /* What a build has met on its way may not fail the statement at its seqno. */
-    bool in_vain = d->ends_first && e->error != 0 && e->change == LS_CHANGE_NOTHING;
+    bool in_vain = d->ends_first && e->error != 0 && e->change == LS_EFFECT_NOTHING;
     bool refused = (e->refused || e->by_own_rows || in_vain) && d->says != LS_WORD_EXECUTE &&
                    d->says != LS_WORD_LONG && d->state < LS_CLEARANCE_EXECUTE;
-    bool dropped = e->change == LS_CHANGE_DROPPED && has(d, LS_WS_CONFIRMS);
+    bool dropped = e->change == LS_EFFECT_DROPPED && has(d, LS_WS_CONFIRMS);
     enum ls_clearance_word word = e->builds  ? LS_WORD_BUILD
                                   : !refused ? LS_WORD_EXECUTE
                                   : dropped  ? LS_WORD_DROP
@@ -168,7 +168,7 @@ static void report(struct ls_ddl *d, const struct ls_ddl_ending *e)
 static enum ls_ddl_next outcome(const struct ls_ddl *d, const struct ls_ddl_ending *e)
 {
     if (d->for_client && (d->matches == LS_CLEARANCE_DROP ||
-                          (d->matches == LS_CLEARANCE_SKIP && e->change == LS_CHANGE_NOTHING))) {
+                          (d->matches == LS_CLEARANCE_SKIP && e->change == LS_EFFECT_NOTHING))) {
         return LS_NEXT_UNKNOWN;
     }
     if (e->passed || e->refused || e->killed || e->incidental) {
@@ -199,7 +199,7 @@ static void end(struct ls_ddl *d, const struct ls_ddl_event *ev, struct ls_ddl_a
         /* Where only the origin can say "execute", a refusal without a change is certain. */
         bool harmless = d->state == LS_CLEARANCE_SKIP ||
                         (d->left_open && d->matches == LS_CLEARANCE_SKIP &&
-                         has(d, LS_WS_CONFIRMS) && ev->ending.change == LS_CHANGE_NOTHING);
+                         has(d, LS_WS_CONFIRMS) && ev->ending.change == LS_EFFECT_NOTHING);
         out->closes = unfinished || (is_contradicted(d) && !(ev->ending.refused && harmless));
     }
     out->next = out->leaves ? LS_NEXT_UNKNOWN : outcome(d, &ev->ending);

@@ -82,10 +82,10 @@ struct ls_ddl_turn {
 };
 
 /* What a statement has done to the objects that it names. */
-enum ls_ddl_change {
-    LS_CHANGE_UNKNOWN, /* they cannot be read, or differ in any other way than the next two */
-    LS_CHANGE_NOTHING,
-    LS_CHANGE_DROPPED, /* the table that it was to replace is gone, and nothing else differs */
+enum ls_ddl_effect {
+    LS_EFFECT_UNKNOWN, /* they cannot be read, or differ in any other way than the next two */
+    LS_EFFECT_NOTHING,
+    LS_EFFECT_DROPPED, /* the table that it was to replace is gone, and nothing else differs */
 };
 
 struct ls_ddl_ending {
@@ -97,7 +97,7 @@ struct ls_ddl_ending {
     bool builds;     /* it has not ended, but goes on outside the order */
     bool incidental; /* the error may be of this node or this moment, and not repeat elsewhere */
     bool unsure;     /* it has succeeded, but an applier may take that for a failure */
-    enum ls_ddl_change change; /* if it was refused, or failed by such rows */
+    enum ls_ddl_effect change; /* if it was refused, or failed by such rows */
 };
 
 /* After LS_NEXT_WAIT the caller repeats the event when there is news. */

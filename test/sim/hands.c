@@ -29,17 +29,18 @@ void ls_hands_plan(struct ls_world *w)
 {
     struct ls_node *n = &w->nodes[ls_prng_below(&w->rng, (uint64_t)w->count)];
     const struct ls_node *writer = &w->nodes[ls_prng_below(&w->rng, (uint64_t)w->count)];
-    uint8_t kind = (uint8_t)(LS_CHANGE_WRITER + ls_prng_below(&w->rng, 5));
+    uint8_t kind = (uint8_t)(LS_RECONFIG_WRITER + ls_prng_below(&w->rng, 5));
     struct ls_event ev = {.type = LS_EV_PLAN};
     struct ls_core_status st;
 
     if (n->running && !n->paused) {
         ls_core_get_status(n->core, &st);
-        if (kind == LS_CHANGE_TRANSPARENT_OFF && st.config->plan.transparent_since == 0) {
-            kind = (uint8_t)(LS_CHANGE_ENGINES_CONVERT + st.config->plan.version % 3);
+        if (kind == LS_RECONFIG_TRANSPARENT_OFF && st.config->plan.transparent_since == 0) {
+            kind = (uint8_t)(LS_RECONFIG_ENGINES_CONVERT + st.config->plan.version % 3);
         }
         ev.u.plan = (struct ls_plan_request){
-            kind, kind == LS_CHANGE_WRITER ? writer->disk.id : n->disk.id, st.config->plan.version};
+            kind, kind == LS_RECONFIG_WRITER ? writer->disk.id : n->disk.id,
+            st.config->plan.version};
         ls_world_trace(w, n, "--- plan %u", kind);
         ls_host_step(n, &ev);
     }

@@ -303,7 +303,7 @@ bool ls_sites_may_receive(struct ls_node *n, const struct ls_uuid *from, struct 
         }
         return true;
     case LS_MSG_CHANGE:
-        return m->u.change.kind != LS_CHANGE_SUPERSEDED || w->plant != LS_PLANT_KEEP_QUIET;
+        return m->u.change.kind != LS_RECONFIG_SUPERSEDED || w->plant != LS_PLANT_KEEP_QUIET;
     case LS_MSG_SUBMIT:
         return w->plant != LS_PLANT_DROP_DEMOTED || m->u.submit.entry_type != LS_ENTRY_WRITESET ||
                !ls_config_is_replica(own, from);

@@ -194,9 +194,9 @@ static void put_msg(struct out *o, const struct ls_msg *m, bool in)
         break;
     case LS_MSG_CHANGE:
         put(o, " %s %s %u",
-            m->u.change.kind == LS_CHANGE_WEIGHT   ? "weight"
-            : m->u.change.kind == LS_CHANGE_FORMAT ? "format"
-                                                   : "evict",
+            m->u.change.kind == LS_RECONFIG_WEIGHT   ? "weight"
+            : m->u.change.kind == LS_RECONFIG_FORMAT ? "format"
+                                                     : "evict",
             id_name(o, &m->u.change.id), (unsigned)m->u.change.value);
         break;
     case LS_MSG_SPARE:

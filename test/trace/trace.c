@@ -323,9 +323,9 @@ static bool command(struct stage *s, const char *line)
     } else if (sscanf(line, "plan n%d %63s %" SCNd64, &a, rest, &n) == 3) {
         struct ls_event ev = {.type = LS_EV_PLAN};
         bool writer = sscanf(rest, "n%d", &b) == 1;
-        ev.u.plan = (struct ls_plan_request){writer                      ? LS_CHANGE_WRITER
-                                             : strcmp(rest, "take") == 0 ? LS_CHANGE_TAKE_TURN
-                                                                         : LS_CHANGE_END_TURN,
+        ev.u.plan = (struct ls_plan_request){writer                      ? LS_RECONFIG_WRITER
+                                             : strcmp(rest, "take") == 0 ? LS_RECONFIG_TAKE_TURN
+                                                                         : LS_RECONFIG_END_TURN,
                                              stage_id_of(writer ? b : a), (uint32_t)n};
         stage_turn(s, a, &ev);
     } else if (strcmp(word, "plans") == 0) {

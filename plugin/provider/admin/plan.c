@@ -21,16 +21,16 @@ static bool is_settled(const struct ls_config *c, const struct ls_plan_request *
 {
     const struct ls_member *m = ls_config_find(c, &r->id);
 
-    if (r->kind == LS_CHANGE_TRANSPARENT_ON || r->kind == LS_CHANGE_TRANSPARENT_OFF) {
-        return (c->plan.transparent_since != 0) == (r->kind == LS_CHANGE_TRANSPARENT_ON);
+    if (r->kind == LS_RECONFIG_TRANSPARENT_ON || r->kind == LS_RECONFIG_TRANSPARENT_OFF) {
+        return (c->plan.transparent_since != 0) == (r->kind == LS_RECONFIG_TRANSPARENT_ON);
     }
-    if (ls_change_other_engines(r->kind) != 0) {
-        return c->plan.other_engines == ls_change_other_engines(r->kind);
+    if (ls_reconfig_other_engines(r->kind) != 0) {
+        return c->plan.other_engines == ls_reconfig_other_engines(r->kind);
     }
-    if (r->kind == LS_CHANGE_TAKE_TURN) {
+    if (r->kind == LS_RECONFIG_TAKE_TURN) {
         return !ls_uuid_is_zero(&c->plan.turn);
     }
-    if (r->kind == LS_CHANGE_END_TURN) {
+    if (r->kind == LS_RECONFIG_END_TURN) {
         return !ls_uuid_equal(&c->plan.turn, &r->id);
     }
     return sent && c->plan.version != r->version &&
@@ -70,7 +70,7 @@ static enum ls_rc request(struct ls_provider *p, struct ls_engine *e, const char
 enum ls_rc ls_cluster_set_writer(struct ls_provider *p, struct ls_engine *e, const char *value,
                                  struct ls_error *err)
 {
-    struct ls_plan_request r = {.kind = LS_CHANGE_WRITER};
+    struct ls_plan_request r = {.kind = LS_RECONFIG_WRITER};
     bool valid = strcasecmp(value, "any") == 0;
 
     if (strlen(value) == 36 && ls_uuid_parse(value, &r.id)) {
@@ -91,7 +91,7 @@ enum ls_rc ls_cluster_set_turn(struct ls_provider *p, struct ls_engine *e, const
                                struct ls_error *err)
 {
     bool take = strcasecmp(value, "take") == 0;
-    struct ls_plan_request r = {.kind = take ? LS_CHANGE_TAKE_TURN : LS_CHANGE_END_TURN};
+    struct ls_plan_request r = {.kind = take ? LS_RECONFIG_TAKE_TURN : LS_RECONFIG_END_TURN};
 
     if (!take && strcasecmp(value, "end") != 0) {
         return ls_error_set(err, LS_E_INVAL, "cluster.turn: '%.100s' is neither 'take' nor 'end'",
@@ -169,7 +169,8 @@ static enum ls_rc check_members(struct ls_provider *p, struct ls_engine *e, stru
 static enum ls_rc set_transparent(struct ls_provider *p, struct ls_engine *e, bool on,
                                   struct ls_error *err)
 {
-    struct ls_plan_request r = {.kind = on ? LS_CHANGE_TRANSPARENT_ON : LS_CHANGE_TRANSPARENT_OFF};
+    struct ls_plan_request r = {.kind =
+                                    on ? LS_RECONFIG_TRANSPARENT_ON : LS_RECONFIG_TRANSPARENT_OFF};
 
     if (e == NULL || atomic_load(&p->state.phase) <= LS_PHASE_OPEN) {
         return ls_error_set(err, LS_E_NOT_PRIMARY,
@@ -204,7 +205,7 @@ static enum ls_rc set_other_engines(struct ls_provider *p, struct ls_engine *e,
                                     enum ls_engine_policy value, struct ls_error *err)
 {
     struct ls_plan_request r = {
-        .kind = (uint8_t)(LS_CHANGE_ENGINES_CONVERT + (value - LS_ENGINES_CONVERT))};
+        .kind = (uint8_t)(LS_RECONFIG_ENGINES_CONVERT + (value - LS_ENGINES_CONVERT))};
 
     if (e == NULL || atomic_load(&p->state.phase) <= LS_PHASE_OPEN) {
         return ls_error_set(err, LS_E_NOT_PRIMARY,

@@ -450,9 +450,9 @@ static void finish(struct world *w, struct node *n, int64_t seqno)
                                          .refused = error == ERROR_REFUSED,
                                          .incidental = error == ERROR_SHORT,
                                          .change = effect == ABSENT || w->plant == PLANT_TRUST_ERROR
-                                                       ? LS_CHANGE_NOTHING
-                                                   : effect == DROPPED ? LS_CHANGE_DROPPED
-                                                                       : LS_CHANGE_UNKNOWN};
+                                                       ? LS_EFFECT_NOTHING
+                                                   : effect == DROPPED ? LS_EFFECT_DROPPED
+                                                                       : LS_EFFECT_UNKNOWN};
     if (!n->p.own && abstains(vote_of(w, error))) { /* before the position is stored */
         n->p.vote[seqno] = vote_of(w, error);
         n->p.voting[seqno] = true;
@@ -477,7 +477,7 @@ static bool step_out(struct world *w, struct node *n, int64_t seqno)
         return false;
     }
     n->disk.stream_gone[seqno] = true;
-    n->p.ending = (struct ls_ddl_ending){.builds = true, .change = LS_CHANGE_NOTHING};
+    n->p.ending = (struct ls_ddl_ending){.builds = true, .change = LS_EFFECT_NOTHING};
     hold(n, seqno);
     n->p.step = ENDING;
     return true;

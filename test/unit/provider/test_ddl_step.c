@@ -103,7 +103,7 @@ static void test_an_origin_waits_longer_at_each_attempt(void **state)
 static void test_a_word_is_repeated_until_the_log_decides(void **state)
 {
     const struct ls_ddl_ending refused = {
-        .error = 1099, .refused = true, .change = LS_CHANGE_NOTHING};
+        .error = 1099, .refused = true, .change = LS_EFFECT_NOTHING};
 
     (void)state;
     deliver(FORMAT5, true);
@@ -127,7 +127,7 @@ static void test_a_word_is_repeated_until_the_log_decides(void **state)
 static void test_an_origin_that_ends_first_can_be_refused_late(void **state)
 {
     const struct ls_ddl_ending refused = {
-        .error = 1227, .refused = true, .change = LS_CHANGE_NOTHING};
+        .error = 1227, .refused = true, .change = LS_EFFECT_NOTHING};
 
     (void)state;
     deliver(FORMAT5, true);

@@ -172,7 +172,7 @@ static void fill_small(unsigned i, struct sample *s)
         m->u.epoch.epoch_id = uuid();
         m->u.epoch.primary = 1;
     } else if (i == 12) {
-        m->u.change.kind = LS_CHANGE_WEIGHT;
+        m->u.change.kind = LS_RECONFIG_WEIGHT;
         m->u.change.id = uuid();
         m->u.change.value = (uint32_t)next();
     } else if (i == 13) {

@@ -94,7 +94,7 @@ void ls_evidence_before(struct ls_provider *p, struct ls_ddl_request *r)
     t->run.events = r->events;
 }
 
-static enum ls_ddl_change change_of(const struct ls_provider *p, const struct ls_local_toi *t)
+static enum ls_ddl_effect change_of(const struct ls_provider *p, const struct ls_local_toi *t)
 {
     const struct ls_definitions *before = &t->run.before;
     struct ls_definitions now;
@@ -102,19 +102,19 @@ static enum ls_ddl_change change_of(const struct ls_provider *p, const struct ls
 
     if (ls_accounts_may_have_changed() ||
         (t->facts.command == LS_COMMAND_ROWS && ls_session_may_have_changed_rows(t->statement))) {
-        return LS_CHANGE_UNKNOWN;
+        return LS_EFFECT_UNKNOWN;
     }
     ls_definitions_read(p->server.data_dir, t->note, t->note_size, &now);
     if (!before->known || !now.known || before->others != now.others) {
-        return LS_CHANGE_UNKNOWN;
+        return LS_EFFECT_UNKNOWN;
     }
     if (before->first == now.first) {
-        return LS_CHANGE_NOTHING;
+        return LS_EFFECT_NOTHING;
     }
     return t->facts.command == LS_COMMAND_CREATE_TABLE && before->first_exists &&
                    !now.first_exists && ls_note_drop_text(t->note, t->note_size, drop)
-               ? LS_CHANGE_DROPPED
-               : LS_CHANGE_UNKNOWN;
+               ? LS_EFFECT_DROPPED
+               : LS_EFFECT_UNKNOWN;
 }
 
 /* An applier sees some errors that the server clears (mariadb/server/applier/apply_failure.h). With
@@ -124,7 +124,7 @@ static bool may_have_cleared_error(const struct ls_provider *p, const struct ls_
     return t->facts.command == LS_COMMAND_MAINTAIN ||
            (t->facts.command == LS_COMMAND_ALTER_TABLE &&
             (!t->run.before.first_exists || t->run.before.lacks_other) &&
-            change_of(p, t) == LS_CHANGE_NOTHING);
+            change_of(p, t) == LS_EFFECT_NOTHING);
 }
 
 /* Whether the other nodes need not begin the statement, because it has changed nothing here. */
@@ -149,7 +149,7 @@ static bool has_failed_with_secret(const struct ls_provider *p, const struct ls_
     return ((secrecy == LS_SECRECY_SINGLE && is_of_object) ||
             ((secrecy == LS_SECRECY_SINGLE || secrecy == LS_SECRECY_GRANT) &&
              ls_refusal_is_of_password(error))) &&
-           change_of(p, &r->toi) == LS_CHANGE_NOTHING;
+           change_of(p, &r->toi) == LS_EFFECT_NOTHING;
 }
 
 struct ls_ddl_ending ls_evidence_after(struct ls_provider *p, const struct ls_ddl_request *r,
@@ -169,14 +169,14 @@ struct ls_ddl_ending ls_evidence_after(struct ls_provider *p, const struct ls_dd
 
     if (held && t->facts.command == LS_COMMAND_ROWS && ls_session_has_only_prepared()) {
         e.refused = true;
-        e.change = LS_CHANGE_NOTHING;
+        e.change = LS_EFFECT_NOTHING;
         return e;
     }
     const enum ls_hidden_rejection hidden =
         e.error == 0 ? ls_origin_passwords_hidden_rejection(&r->passwords) : LS_REJECTION_NONE;
     if (hidden != LS_REJECTION_NONE) {
         e.refused = true;
-        e.change = hidden == LS_REJECTION_HIDDEN ? LS_CHANGE_NOTHING : LS_CHANGE_UNKNOWN;
+        e.change = hidden == LS_REJECTION_HIDDEN ? LS_EFFECT_NOTHING : LS_EFFECT_UNKNOWN;
         return e;
     }
     e.refused = refusal == LS_REFUSAL_SESSION ||
@@ -190,9 +190,9 @@ struct ls_ddl_ending ls_evidence_after(struct ls_provider *p, const struct ls_dd
     const bool by_own_rows = ls_ddl_has_failed_by_own_rows(&t->run, e.error);
     e.incidental = ls_ddl_is_incidental(e.error) && !by_own_rows;
     e.change =
-        (e.refused || by_own_rows || may_be_of_build) && held ? change_of(p, t) : LS_CHANGE_UNKNOWN;
+        (e.refused || by_own_rows || may_be_of_build) && held ? change_of(p, t) : LS_EFFECT_UNKNOWN;
     e.passed = e.passed && !by_own_rows;
-    e.by_own_rows = by_own_rows && e.change == LS_CHANGE_NOTHING;
+    e.by_own_rows = by_own_rows && e.change == LS_EFFECT_NOTHING;
     e.unsure = e.error == 0 && may_have_cleared_error(p, t);
     return e;
 }

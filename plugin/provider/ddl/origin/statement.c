@@ -626,7 +626,7 @@ wsrep_status_t ls_toi_end(wsrep_t *self, wsrep_conn_id_t conn, const wsrep_buf_t
     const bool goes_on = ls_origin_build_is_leaving() || ls_origin_build_is_retreating();
     if (goes_on) {
         ending = (struct ls_ddl_ending){
-            .builds = ls_origin_build_is_leaving(), .refused = true, .change = LS_CHANGE_NOTHING};
+            .builds = ls_origin_build_is_leaving(), .refused = true, .change = LS_EFFECT_NOTHING};
     }
     const bool unlogged = ending.error != 0 || ending.refused || r->toi.is_private;
     if (unlogged && !ls_statement_session_follows_primary()) { /* a replica may retry it */
