@@ -187,6 +187,17 @@ bool ls_sql_identifies_current_user(const struct ls_sql_text *text)
            ls_lexer_seek(&st.at_target, "CURRENT_USER IDENTIFIED|CURRENT_USER ( ) IDENTIFIED");
 }
 
+bool ls_sql_removes_partition_rows(const struct ls_sql_text *text)
+{
+    struct ls_statement st = ls_statement_parse(text);
+
+    (void)ls_lexer_skip(&st.body, "NOWAIT|WAIT + ?|WAIT ?");
+    return st.verb == LS_VERB_ALTER && st.target == LS_ON_TABLE &&
+           ls_lexer_is(&st.body,
+                       "DROP PARTITION|TRUNCATE PARTITION|EXCHANGE PARTITION|CONVERT PARTITION") &&
+           !ls_lexer_is(&st.body, "TRUNCATE PARTITION ALL");
+}
+
 /* A later AUTO would be a name, in a list of partitions or in a query. */
 bool ls_sql_adds_partitions_itself(const struct ls_sql_text *text)
 {

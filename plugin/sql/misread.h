@@ -32,6 +32,9 @@ bool ls_sql_adds_partitions_itself(const struct ls_sql_text *text);
     "With AUTO, a write that is rolled back would add a partition on its own node only. Leave "    \
     "AUTO out, and add partitions with ALTER TABLE"
 
+/* Whether it is an ALTER TABLE that takes the rows of some named partitions out of its table. */
+bool ls_sql_removes_partition_rows(const struct ls_sql_text *text);
+
 /* What the events before a logged statement tell an applier. */
 struct ls_sql_context {
     bool user_variables, last_insert_id, seeds;

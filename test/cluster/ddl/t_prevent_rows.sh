@@ -21,6 +21,23 @@ expect "  and changes no node" on_both "SELECT COUNT(*) FROM past FOR SYSTEM_TIM
 must run 1 "ALTER TABLE past PARTITION BY SYSTEM_TIME INTERVAL 1 HOUR PARTITIONS 4; DELETE HISTORY FROM past"
 expect "  but works by INTERVAL" on_both "SELECT COUNT(*) FROM past FOR SYSTEM_TIME ALL" 3
 
+# Two writers overlap on node1, whose first partition is then full for the second. On node2 that one comes first.
+must run 1 "CREATE TABLE kept (id INT PRIMARY KEY, n INT) WITH SYSTEM VERSIONING PARTITION BY SYSTEM_TIME LIMIT 2 PARTITIONS 4;
+    INSERT INTO kept VALUES (1, 0), (2, 0), (3, 0), (4, 0); CREATE TABLE blank (id INT PRIMARY KEY, n INT) WITH SYSTEM VERSIONING"
+must session_open first 1
+must is_silent session first "BEGIN; UPDATE t.kept SET n = 1 WHERE id = 1; UPDATE t.kept SET n = 1 WHERE id = 2"
+must run 1 "UPDATE kept SET n = 1 WHERE id = 3"
+must run 2 "SET wsrep_sync_wait = 1; DO (SELECT COUNT(*) FROM kept)"
+must is_silent session first COMMIT
+in_first() { run "$1" "SET wsrep_sync_wait = 1; SELECT GROUP_CONCAT(id ORDER BY id) FROM kept PARTITION (p0)"; }
+expect_different "with a LIMIT, each node chooses the partition of an old version" "$(in_first 1)" "$(in_first 2)"
+for clause in "TRUNCATE PARTITION p0" "DROP PARTITION p0" "EXCHANGE PARTITION p1 WITH TABLE blank" "CONVERT PARTITION p1 TO TABLE old"; do
+    expect "  so $clause is refused" is_refused 1 "ALTER TABLE kept $clause" "SYSTEM_TIME INTERVAL"
+done
+expect "  and all versions are equal" on_both "SELECT COUNT(*) FROM kept FOR SYSTEM_TIME ALL" 7
+must run 1 "ALTER TABLE kept ADD PARTITION PARTITIONS 1; ALTER TABLE kept PARTITION BY SYSTEM_TIME INTERVAL 1 YEAR PARTITIONS 4; ALTER TABLE kept DROP PARTITION p0"
+expect "  but a partition by INTERVAL can be dropped" on_both "SELECT COUNT(*) FROM kept FOR SYSTEM_TIME ALL" 4
+
 must run 1 "CREATE TABLE p (a INT, id INT, w BLOB, PRIMARY KEY (a, id), UNIQUE (w) USING HASH); CREATE TABLE lone LIKE p;
     CREATE TABLE c (a INT PRIMARY KEY, FOREIGN KEY (a) REFERENCES p (a) ON DELETE CASCADE);
     INSERT INTO p VALUES (1, 1, 'x'); INSERT INTO lone VALUES (1, 1, 'x'); INSERT INTO c VALUES (1)"

@@ -39,7 +39,7 @@ UNSAFE = [
     (r"temporary", r"\b(RENAME|SEQUENCE|EXCHANGE|LIKE)\b"),
     (r"parameter", r"\b(EXECUTE|EVENT|CALL)\b"),
     (r"versioned by transaction ids", r"\b(SELECT|LOAD|INSERT|REPLACE|DELETE|UPDATE|CALL|EXECUTE|COMMIT)\b"),
-    (r"SYSTEM_TIME LIMIT", r"\b(HISTORY|CALL|EXECUTE|COMMIT)\b"),
+    (r"SYSTEM_TIME LIMIT", r"\b(HISTORY|PARTITION|CALL|EXECUTE|COMMIT)\b"),
     (r"binlog_format", r"\bLOAD\b"),
     (r"SET SESSION sql_mode", r"\bSTATEMENT\b"),
     (r"without its options", r"\bCREATE\b.*\b(SELECT|VALUES)\b"),

@@ -70,6 +70,7 @@ static const struct row refusals[] = {
 
     TOLD(REFUSED, "ignores IDENTIFIED", .unsafe.identifies_current_user = true),
     TOLD(REFUSED, "With AUTO", .unsafe.adds_partitions_itself = true),
+    TOLD(REFUSED, "SYSTEM_TIME INTERVAL", .unsafe.removes_own_history = true),
     TOLD(REFUSED, "reads double quotes", .unsafe.changes_own_quoting = true),
     TOLD(REFUSED, "would join the words", .unsafe.joins_words = true),
     TOLD(REFUSED, "has a default such as", .unsafe.takes_varying_default = true),

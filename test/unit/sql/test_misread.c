@@ -30,6 +30,18 @@ static void a_dump_joins_no_words(void **state)
              "FOR EACH ROW SET NEW.a = 1 */")));
 }
 
+static void which_clauses_remove_rows(void **state)
+{
+    assert_true(ls_sql_removes_partition_rows(TEXT("ALTER TABLE t WAIT 5 DROP PARTITION p0")));
+    assert_true(ls_sql_removes_partition_rows(TEXT("ALTER TABLE t TRUNCATE PARTITION `all`")));
+    assert_true(
+        ls_sql_removes_partition_rows(TEXT("ALTER TABLE t CONVERT PARTITION p TO TABLE u")));
+    assert_false(ls_sql_removes_partition_rows(TEXT("ALTER TABLE t TRUNCATE PARTITION ALL")));
+    assert_false(ls_sql_removes_partition_rows(TEXT("ALTER TABLE t ADD PARTITION PARTITIONS 1")));
+    assert_false(
+        ls_sql_removes_partition_rows(TEXT("ALTER TABLE t DROP exchange PARTITION BY KEY ()")));
+}
+
 static void options_of_a_selected_table(void **state)
 {
     assert_true(ls_sql_creates_from_query(TEXT("CREATE TABLE t (SELECT 1)")));
@@ -68,6 +80,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(quoting_counts_only_behind_a_new_mode),
         cmocka_unit_test(a_dump_joins_no_words),
+        cmocka_unit_test(which_clauses_remove_rows),
         cmocka_unit_test(options_of_a_selected_table),
         cmocka_unit_test(a_value_is_repeatable_if_it_is_sent),
     };

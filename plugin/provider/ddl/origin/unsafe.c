@@ -99,6 +99,17 @@ static bool takes_varying_default(const struct ls_statement *st, const struct ls
            ls_frm_read(n->db, n->table, 0, &frm) && frm.has_varying_default;
 }
 
+/* With a LIMIT, a node starts the next partition by its own estimate of the rows, which counts
+ * those of its open transactions. So the nodes have the same old versions, but in other partitions.
+ */
+static bool removes_own_history(const struct ls_sql_text *text, const struct ls_table_name *n)
+{
+    struct ls_frm frm;
+
+    return n != NULL && ls_sql_removes_partition_rows(text) &&
+           ls_frm_read(n->db, n->table, 0, &frm) && frm.has_history_by_size;
+}
+
 /* Whether a dump creates a table that it has just dropped. A refusal would leave none. */
 static bool reloads_table(const struct ls_statement *st, const struct ls_table_name *n)
 {
@@ -116,6 +127,9 @@ static void examine_text(const struct ls_ddl_request *r, struct ls_ddl_hazards *
     h->identifies_current_user = ls_sql_identifies_current_user(text);
     h->adds_partitions_itself =
         ls_sql_adds_partitions_itself(text) && !reloads_table(&r->sent.head, first);
+    /* The first key of EXCHANGE PARTITION is its table, and that of CONVERT the new one. */
+    h->removes_own_history =
+        removes_own_history(text, first) || removes_own_history(text, ls_ddl_request_altered(r));
     if (r->own.is_known && !ls_statement_session_lacks_account()) {
         h->changes_own_quoting = ls_sql_changes_own_quoting(&r->own.text);
         h->joins_words = ls_sql_joins_words(&r->own.text);

@@ -55,6 +55,9 @@ static struct ls_ddl_plan judge_hazards(const struct ls_ddl_hazards *h)
                "The server ignores IDENTIFIED for CURRENT_USER, so only the other nodes would "
                "change the login. Name the account, or use SET PASSWORD"),
         REFUSE(h->adds_partitions_itself, LS_SQL_AUTOMATIC_PARTITIONS),
+        REFUSE(h->removes_own_history,
+               "With PARTITION BY SYSTEM_TIME LIMIT, each node may have other old versions in that "
+               "partition. Give the table PARTITION BY SYSTEM_TIME INTERVAL first"),
         REFUSE(
             h->changes_own_quoting,
             "This node reads double quotes, backslashes and || in the session's sql_mode, and "

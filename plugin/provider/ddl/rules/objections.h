@@ -17,6 +17,7 @@ constexpr unsigned LS_DDL_REORDERS_MAX = 10;
 struct ls_ddl_hazards {
     bool identifies_current_user;
     bool adds_partitions_itself;
+    bool removes_own_history;
     bool changes_own_quoting;
     bool joins_words;
     bool takes_varying_default;
