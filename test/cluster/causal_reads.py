@@ -46,10 +46,9 @@ def hold_back_ddl():
 
 def hold_back_sequence():
     """The same, with a commit that needs a sequence which the second server has not opened."""
-    gate.execute("FLUSH LOCAL TABLES")
-    gate.execute("LOCK TABLES t.gate READ")
-    return run(writer, ["BEGIN", "INSERT INTO t.gate VALUES ()", "INSERT INTO t.numbered VALUES ()",
-                        "UPDATE t.r SET v = v + 1", READ, "COMMIT"])
+    for statement in "FLUSH LOCAL TABLES", "BACKUP STAGE START", "BACKUP STAGE BLOCK_COMMIT":
+        gate.execute(statement)
+    return run(writer, ["BEGIN", "INSERT INTO t.numbered VALUES ()", "UPDATE t.r SET v = v + 1", READ, "COMMIT"])
 
 
 def queue_lock() -> None:
@@ -177,7 +176,8 @@ for statement in READ, "UPDATE t.r SET v = v WHERE @v := v":
          before=["INSERT INTO t.own VALUES ()", "SET autocommit = 0"])
 sees("SHOW VARIABLES WHERE Variable_name = 'port' AND (SELECT COUNT(*) FROM t.own) < 0", READ,
      before=["SET autocommit = 0"])
-sees("INSERT INTO t.numbered VALUES ()", READ, hold=hold_back_sequence)
+sees("INSERT INTO t.numbered VALUES ()", READ, hold=hold_back_sequence,
+     meanwhile=lambda: gate.execute("BACKUP STAGE END"))
 waits_once("INSERT INTO t.rated VALUES (), ()")
 waits_once("SET @v = t.selects()")
 waits_once("INSERT INTO t.orders VALUES (), (), ()")

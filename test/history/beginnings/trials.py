@@ -82,7 +82,8 @@ class Client:
         way, body = self.trials.rng.choice(forms.WAYS), "; ".join(texts)
         programs = {
             "procedure": (f"PROCEDURE p{place}() BEGIN {body}; END", f"CALL p{place}()"),
-            "function": (f"FUNCTION f{place}() RETURNS INT BEGIN {body}; RETURN 0; END", f"SET @f = f{place}()"),
+            "function": (f"FUNCTION f{place}() RETURNS INT READS SQL DATA BEGIN {body}; RETURN 0; END",
+                         f"SET @f = f{place}()"),
             "trigger": (f"TRIGGER t{place} BEFORE INSERT ON fires{place} FOR EACH ROW BEGIN {body}; END",
                         f"INSERT INTO fires{place} VALUES (UUID_SHORT())"),
         }
