@@ -627,7 +627,7 @@ static void put_format_enables(struct value *v, unsigned format)
     static_assert(LS_RECORD_FORMAT == 11, "say what the newest format enables");
 
     if (format > 0 && format < LS_RECORD_FORMAT) {
-        put_text(v, "the newest protocol, and the upgrade to the next release");
+        put_text(v, "partitioned tables that are built ahead, and the upgrade to the next release");
     }
 }
 
