@@ -170,7 +170,8 @@ void ls_remote_toi_reword(struct ls_provider *p, struct ls_remote_toi *t, uint32
     bool is_strict;
     size_t size = 0;
 
-    const char *zone = ls_session_time_zone();
+    /* A builder has another session, whose zone is not known here. */
+    const char *zone = t->builds ? NULL : ls_session_time_zone();
     if (text != NULL || zone != NULL) {
         t->rewritten = text != NULL ? ls_rewrite_statement(data->ptr, data->len, text, &size)
                                     : ls_rewrite_no_time_zone(data->ptr, data->len, zone, &size);
