@@ -150,7 +150,8 @@ uint32_t ls_new_columns_kept_formulas(const struct ls_statement *st,
 
 struct walk {
     struct ls_lexer s, before;
-    uint64_t lists; /* a bit for each depth that is between SELECT and FROM */
+    uint64_t lists;      /* a bit for each depth that is between SELECT and FROM */
+    uint64_t conditions; /* and for each that is in a WHERE, ON or HAVING */
 };
 
 static uint64_t bit_of(size_t depth)
@@ -163,8 +164,19 @@ static bool is_in_list(const struct walk *w)
     return (w->lists & bit_of(w->s.depth)) != 0;
 }
 
+/* Whether it is in a subquery of an expression, which gives the new table no column. */
+static bool is_in_expression(const struct walk *w)
+{
+    return ((w->lists | w->conditions) & (bit_of(w->s.depth) - 1)) != 0;
+}
+
 static void advance(struct walk *w)
 {
+    if (ls_lexer_is(&w->s, "WHERE|ON|HAVING")) {
+        w->conditions |= bit_of(w->s.depth);
+    } else if (ls_lexer_is(&w->s, "JOIN|STRAIGHT_JOIN|SELECT|,|)")) {
+        w->conditions &= ~bit_of(w->s.depth);
+    }
     if (ls_lexer_is(&w->s, "SELECT")) {
         w->lists |= bit_of(w->s.depth);
     } else if (ls_lexer_is(&w->s, "FROM|)")) {
@@ -195,7 +207,10 @@ bool ls_new_columns_may_copy(struct ls_lexer s, const char *column, size_t len)
         const struct ls_lexer next = ls_lexer_peek(&w.s);
         const bool is_star = ls_lexer_is_mark(&w.s, '*') && ls_lexer_is(&next, ",|FROM");
 
-        if (is_in_list(&w) && (is_star || is_named(&w.s, column, len))) {
+        const bool is_alias = !ls_lexer_is(&w.before, "SELECT|DISTINCT|ALL|,|.");
+
+        if (is_in_list(&w) && !is_in_expression(&w) &&
+            (is_star || (!is_alias && is_named(&w.s, column, len)))) {
             return true;
         }
     }
@@ -205,7 +220,7 @@ bool ls_new_columns_may_copy(struct ls_lexer s, const char *column, size_t len)
 bool ls_new_columns_have_source(struct ls_lexer s, ls_column_source_test *test, void *ctx)
 {
     for (struct walk w = {.s = s, .before = s}; w.s.size > 0; advance(&w)) {
-        if (!is_in_list(&w) && ls_lexer_is_name(&w.s) && *w.s.at != '\'' &&
+        if (!is_in_list(&w) && !is_in_expression(&w) && ls_lexer_is_name(&w.s) && *w.s.at != '\'' &&
             ls_lexer_is(&w.before, "FROM|JOIN|STRAIGHT_JOIN|,|(")) {
             struct ls_lexer after = w.s;
             const struct ls_sql_name name = ls_lexer_take_name(&after);

@@ -27,9 +27,10 @@ uint32_t ls_new_columns_kept_formulas(const struct ls_statement *st,
 
 /* Whether the text may give a name that ls_generated_is_misread() holds for. */
 bool ls_new_columns_may_be_misread(struct ls_lexer s);
-/* Whether a list behind SELECT has that column or a star, outside any function's arguments. */
+/* Whether a list behind SELECT has that column or a star, outside any expression. */
 bool ls_new_columns_may_copy(struct ls_lexer s, const char *column, size_t len);
-/* Whether the test holds for a name that stands where a query may have a table. */
+/* Whether the test holds for a name that stands where a query may have a table, outside any
+ * expression. */
 bool ls_new_columns_have_source(struct ls_lexer s, ls_column_source_test *test, void *ctx);
 
 #endif

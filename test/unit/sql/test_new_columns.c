@@ -91,7 +91,9 @@ static void knows_which_columns_may_be_copied(void **state)
         "(SELECT m FROM (SELECT s.mood m FROM s) d)", "SELECT (SELECT 1), mood FROM s"};
     static const char *const others[] = {
         "SELECT id, COUNT(*), 2 * id FROM s WHERE mood = 'a' GROUP BY id, mood",
-        "SELECT MAX(mood), 'mood', moody FROM s", "(mood INT) SELECT 1"};
+        "SELECT MAX(mood), 'mood', moody FROM s", "(mood INT) SELECT 1",
+        "SELECT id, y AS mood, CONCAT(mood, '') mood FROM s",
+        "SELECT id, (SELECT mood FROM s) m FROM t WHERE EXISTS (SELECT * FROM s)"};
 
     for (size_t i = 0; i < sizeof(copying) / sizeof(copying[0]); i++) {
         assert_true(ls_new_columns_may_copy(parse(copying[i]).body, "mood", 4));
@@ -103,8 +105,8 @@ static void knows_which_columns_may_be_copied(void **state)
 
 static void finds_the_tables_of_a_query(void **state)
 {
-    const struct ls_statement st =
-        parse("SELECT x, f(d.a.x) FROM (a JOIN d.b ON y), (SELECT * FROM `c`) e WHERE z = 1");
+    const struct ls_statement st = parse("SELECT x, f(d.a.x) FROM (a JOIN d.b ON y), (SELECT * "
+                                         "FROM `c`) e WHERE z IN (SELECT z FROM g)");
 
     assert_false(ls_new_columns_have_source(st.body, see_source, NULL));
     assert_string_equal(seen, "a;.b;`c`;");
