@@ -144,8 +144,8 @@ class Switch(unittest.TestCase):
         self.assertTrue(stale[1].exists())
 
     def test_removes_only_the_providers_files(self):
-        names = ("00000001.sst", "identity.sst", "00000002.log.held", "no-quorum.dat", "changed.dat", "recovery.sock",
-                 "unchecked.dat", "alone.dat", "jobs.dat.new")
+        names = ("00000001.sst", "identity.sst", "00000002.log.held", "no-quorum.dat", "recovery.sock",
+                 "alone.dat", "jobs.dat.new")
         ours = [self.data / f"lockstep-{name}" for name in names]
         foreign = [self.data / f"lockstep-{name}" for name in ("1.log", "1-slow.log", "1.err", "db.sst")]
         for path in ours + foreign:

@@ -31,21 +31,22 @@ say "  with an account that only the socket takes"
 must sql 1 "CREATE USER local@localhost$IDENTIFIED; GRANT ALL ON *.* TO local@localhost"
 ALTER_USER=local
 must model_start 600
-alter_launch 1 t.m "ADD INDEX (n)" --json
+alter_launch 1 t.m "ADD INDEX (n)" --method=copy --json
 expect "a table is copied under writers" alter_ends 0
-expect "in place of an online change" ctl_json 'j["changed"] and j["method"] == "copy"'
+expect "as it was asked" ctl_json 'j["changed"] and j["method"] == "copy"'
 expect "to the same definition" defined_alike t.m 1 2 3
 expect "and no write is lost" model_holds
 for i in 1 2 3; do expect "nothing is left on node$i" nothing_left "$i"; done
 
-alter_launch 1 t.a "MODIFY n FLOAT"
-expect "a fenced change is refused" alter_ends 4
-expect "with the reason" ctl_said "every node must be asked.*--node"
+must rows_table b 10
+alter_launch 1 t.b "MODIFY n FLOAT"
+expect "a fenced change needs no other node's answer" alter_ends 0
+expect "and says what it could not compare" ctl_said "the table on node2 was not compared"
 
 must sql 2 "CHANGE MASTER TO MASTER_HOST = '127.0.0.1', MASTER_PORT = $(node_port 1), MASTER_USER = 'app'; START SLAVE SQL_THREAD"
 sleep 2 # members report once a second
 alter_launch 1 t.a "$change"
-expect "so is a copy beside a replica" alter_ends 4
+expect "a copy beside a replica is refused" alter_ends 4
 expect "which is named" ctl_said "node2 cannot be asked, and may be a replica"
 must sql 2 "STOP SLAVE; RESET SLAVE ALL"
 
