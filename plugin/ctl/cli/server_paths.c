@@ -3,8 +3,8 @@
 
 #include "plugin/ctl/cli/option_file.h"
 #include "plugin/ctl/cli/text.h"
-#include "wsrep/os/spawn.h"
 #include "wsrep/os/file.h"
+#include "wsrep/os/spawn.h"
 #include "wsrep/os/thread.h"
 
 #include <string.h>

@@ -156,8 +156,9 @@ static void each_case_gets_its_answer(void **state)
 
 static void the_first_refusal_wins(void **state)
 {
-    struct ls_ddl_objections all = {};
+    struct ls_ddl_objections all;
 
+    memset(&all, 0, sizeof(all)); /* add() also reads the padding */
     for (size_t i = REFUSALS; i-- > 0;) {
         add(&all, &refusals[i]);
         expect(&all, &refusals[i]);
