@@ -143,6 +143,8 @@ def exits():
         for pause in PAUSES:
             if not faults:  # a pause that is stuck holds the next one up
                 end_each(2, [pause], how, [links.pop()])
+    late = Client(watcher(2), ["SET wsrep_sync_wait = 1, max_statement_time = 0.2", "SELECT * FROM t"])
+    check(f"max_statement_time gives {late.ends() and late.error}", late.error == (1969 if PATCHED else 1205))
     holder.close()
     check("node 2 does not catch up", catches_up())
 
@@ -205,7 +207,7 @@ def chain():
 def workers():
     """Only those of the session that has paused the node get the paused state."""
     snapshot = ["START TRANSACTION /*!40108 WITH CONSISTENT SNAPSHOT */", "SELECT v FROM t WHERE id = 1"]
-    for pause in PAUSES[0], PAUSES[2]:
+    for pause in [PAUSES[0], PAUSES[2]] + PATCHED * [["LOCK TABLES t READ LOCAL"]]:
         pauser = connect(2)
         run(pauser, *pause)
         before = run(pauser, snapshot[1])

@@ -366,7 +366,7 @@ void *ls_locked_yield_to_replay(void)
 
 bool ls_locked_blocks(struct ls_provider *p, int64_t before, int64_t *waiter)
 {
-    return ls_running_is_blocked_by(&p->running, ls_server_connection(), before, waiter);
+    return ls_running_is_blocked_by(&p->running, ls_server_connection_id(), before, waiter);
 }
 
 bool ls_locked_refuse_wait(struct ls_provider *p, int64_t before)
@@ -386,18 +386,18 @@ bool ls_locked_refuse_wait(struct ls_provider *p, int64_t before)
     return true;
 }
 
-void ls_locked_await_replay(struct ls_provider *p, void *connection, int64_t seqno)
+void ls_locked_await_replay(struct ls_provider *p, const struct ls_trx *trx)
 {
     bool has_closed_handlers = false, has_yielded = false;
     int64_t waiter;
 
-    while (ls_monitor_wait(&p->apply_order, seqno - 1, ls_clock_us() + LS_LOCKED_CHECK_US, NULL,
-                           NULL) == LS_E_TIMEOUT) {
-        if (has_yielded || !ls_running_is_blocked_by(&p->running, connection, seqno, &waiter)) {
+    while (ls_monitor_wait(&p->apply_order, trx->seqno - 1, ls_clock_us() + LS_LOCKED_CHECK_US,
+                           NULL, NULL) == LS_E_TIMEOUT) {
+        if (has_yielded || !ls_running_is_blocked_by(&p->running, trx->conn, trx->seqno, &waiter)) {
             continue;
         }
         if (!has_closed_handlers) {
-            ls_server_close_handlers(connection);
+            ls_server_close_handlers(trx->session);
             has_closed_handlers = true;
             continue;
         }
@@ -405,8 +405,8 @@ void ls_locked_await_replay(struct ls_provider *p, void *connection, int64_t seq
                 "commit waits for that seqno. Closing the connection. Its transaction was already "
                 "replicated, and commits on all nodes. Write from another connection",
                 (long long)waiter);
-        ls_server_disconnect(connection);
-        ls_server_end_backup_lock(connection);
+        ls_server_disconnect(trx->session);
+        ls_server_end_backup_lock(trx->session);
         has_yielded = true;
     }
 }

@@ -67,9 +67,8 @@ bool ls_locked_blocks(struct ls_provider *p, int64_t before, int64_t *waiter);
 /* The same for a wait that has sent nothing. If it returns true, the statement has an error that
  * says so. */
 bool ls_locked_refuse_wait(struct ls_provider *p, int64_t before);
-/* Waits until all seqnos before this one are applied, for the replay of the connection's
- * transaction. If one of them needs such a lock, that is released; a BACKUP LOCK only with its
- * connection. */
-void ls_locked_await_replay(struct ls_provider *p, void *connection, int64_t seqno);
+/* Waits until all seqnos before the transaction's are applied, for its replay. If one of them needs
+ * such a lock, that is released; a BACKUP LOCK only with its connection. */
+void ls_locked_await_replay(struct ls_provider *p, const struct ls_trx *trx);
 
 #endif

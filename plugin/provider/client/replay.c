@@ -116,7 +116,7 @@ static wsrep_status_t replay(struct ls_provider *p, const wsrep_ws_handle_t *han
     }
     atomic_fetch_add(&p->counters.local_replays, 1);
     ls_server_release_locks(trx->yielded);
-    ls_locked_await_replay(p, trx->session, trx->seqno);
+    ls_locked_await_replay(p, trx);
     ls_monitor_await(&p->commit_order, trx->seqno - 1);
     ls_client_replace_replays(p);
     /* The server replays on a connection of its own, which ends before the release. */

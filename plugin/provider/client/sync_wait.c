@@ -130,6 +130,17 @@ static bool joins_pause(struct ls_provider *p)
     return joins;
 }
 
+/* The same for a tool that holds the appliers back by LOCK TABLES. */
+static bool joins_table_locks(struct ls_provider *p)
+{
+    unsigned long holder;
+
+    return ls_running_waits_for_lock(&p->running, ls_monitor_position(&p->apply_order) + 1,
+                                     &holder) &&
+           holder != ls_server_connection_id() && begins_dump() &&
+           ls_description_locks_tables_as(holder, ls_description_party().account);
+}
+
 /* Returns LS_E_INTERRUPTED if the client stops waiting. */
 static enum ls_rc begin_read(struct ls_provider *p, struct read *r, int timeout_s)
 {
@@ -212,6 +223,8 @@ static enum ls_rc await_applied(struct ls_provider *p, struct read *r)
             rc = LS_E_BUSY;
         } else if (rc == LS_E_TIMEOUT && ls_client_stops_waiting()) {
             rc = LS_E_INTERRUPTED;
+        } else if (rc == LS_E_TIMEOUT && joins_table_locks(p)) {
+            rc = LS_OK;
         } else if (rc == LS_E_TIMEOUT && slice_us == CHECK_US &&
                    ls_locked_refuse_wait(p, r->seqno + 1)) {
             rc = LS_E_BUSY;

@@ -152,8 +152,10 @@ bool ls_running_is_on(struct ls_running *r, int64_t seqno, unsigned long connect
     return found;
 }
 
-static bool finds_waiter(struct ls_running *r, void *holder, bool may_assume, int64_t before,
-                         int64_t *seqno)
+typedef bool waits_for(const struct ls_runner *o, unsigned long holder_id);
+
+static bool finds_waiter(struct ls_running *r, waits_for *waits, unsigned long holder_id,
+                         int64_t before, int64_t *seqno)
 {
     bool found = false;
 
@@ -161,23 +163,38 @@ static bool finds_waiter(struct ls_running *r, void *holder, bool may_assume, in
     for (const struct ls_runner *o = r->runners; o != NULL && !found; o = o->next) {
         *seqno = atomic_load(&o->seqno);
         /* The applier may have gone on to a later write-set while the graph was read. */
-        found = *seqno > 0 && *seqno < before &&
-                (ls_lock_waits_for(o->connection, holder) ||
-                 (may_assume && is_stalled_in_fragment(o))) &&
+        found = *seqno > 0 && *seqno < before && waits(o, holder_id) &&
                 atomic_load(&o->seqno) == *seqno;
     }
     ls_mutex_unlock(&r->lock);
     return found;
 }
 
-bool ls_running_waits_for_me(struct ls_running *r, int64_t before, int64_t *seqno)
+static bool may_wait_for_me(const struct ls_runner *o, unsigned long)
 {
-    return finds_waiter(r, ls_server_connection(), true, before, seqno);
+    return ls_lock_waits_for(o->connection, ls_server_connection()) || is_stalled_in_fragment(o);
 }
 
-bool ls_running_is_blocked_by(struct ls_running *r, void *holder, int64_t before, int64_t *seqno)
+bool ls_running_waits_for_me(struct ls_running *r, int64_t before, int64_t *seqno)
 {
-    return finds_waiter(r, holder, false, before, seqno);
+    return finds_waiter(r, may_wait_for_me, 0, before, seqno);
+}
+
+static bool waits_directly(const struct ls_runner *o, unsigned long holder_id)
+{
+    unsigned long ids[256];
+    size_t count = ls_lock_waits_holders(o->connection, ids, sizeof(ids) / sizeof(ids[0]));
+
+    while (count > 0 && ids[count - 1] != holder_id) {
+        count--;
+    }
+    return count > 0;
+}
+
+bool ls_running_is_blocked_by(struct ls_running *r, unsigned long holder_id, int64_t before,
+                              int64_t *seqno)
+{
+    return finds_waiter(r, waits_directly, holder_id, before, seqno);
 }
 
 bool ls_running_waits_for_lock(struct ls_running *r, int64_t seqno, unsigned long *holder_id)

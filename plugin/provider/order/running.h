@@ -61,8 +61,10 @@ bool ls_running_is_on(struct ls_running *r, int64_t seqno, unsigned long connect
 /* Whether a seqno below `before` waits for a metadata lock of this thread's connection; it is then
  * in *seqno. */
 bool ls_running_waits_for_me(struct ls_running *r, int64_t before, int64_t *seqno);
-/* The same for any connection that cannot end meanwhile. It assumes nothing of a fragment. */
-bool ls_running_is_blocked_by(struct ls_running *r, void *holder, int64_t before, int64_t *seqno);
+/* Whether it waits for the connection with this CONNECTION_ID() itself, and not through another
+ * one. client/deadlocks.c ends the longer chains. */
+bool ls_running_is_blocked_by(struct ls_running *r, unsigned long holder_id, int64_t before,
+                              int64_t *seqno);
 /* Whether this seqno waits for a metadata lock; *holder_id as in mariadb/server/locks/lock_waits.h.
  */
 bool ls_running_waits_for_lock(struct ls_running *r, int64_t seqno, unsigned long *holder_id);

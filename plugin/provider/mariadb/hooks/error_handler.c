@@ -24,13 +24,18 @@ static thread_local unsigned wait_error;
 
 static const char *text_of_wait(void)
 {
-    return wait_error == LS_ER_QUERY_INTERRUPTED
-               ? "Query execution was interrupted"
+    return wait_error == LS_ER_QUERY_INTERRUPTED ? "Query execution was interrupted"
+           : wait_error == LS_ER_STATEMENT_TIMEOUT
+               ? "Query execution was interrupted (max_statement_time exceeded)"
                : "WSREP has not yet prepared node for application use";
 }
 
 void ls_error_handler_fail_wait(unsigned code)
 {
+    if (code == LS_ER_QUERY_INTERRUPTED && ls_symbols.kill_error != NULL &&
+        ls_symbols.kill_error(ls_server_connection()) == LS_ER_STATEMENT_TIMEOUT) {
+        code = LS_ER_STATEMENT_TIMEOUT;
+    }
     wait_error = code;
     if (code != 0 && ls_symbols.report_error != NULL) {
         ls_symbols.report_error(code, "%s", 0, text_of_wait());

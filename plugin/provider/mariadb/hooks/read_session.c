@@ -262,16 +262,21 @@ static uint64_t join_transaction(void *connection, const void *handler, bool wri
 {
     const uint64_t id = ls_symbols.transaction_id(connection);
 
-    if (id != LS_NO_TRANSACTION) {
+    if (id != LS_NO_TRANSACTION &&
+        strcmp(ls_symbols.transaction_state(connection), "committed") != 0) {
         return id;
     }
     const bool is_due = ls_session_evaluates() || ls_session_reads_rows() ||
                         ls_session_command() == LS_COMMAND_ROWS || creates_temporary_table();
 
-    return is_due && strcmp(ls_symbols.client_state(connection), "exec") == 0 &&
-                   !ls_statement_session_follows_primary() && !is_servers_write(handler, writes)
+    if (!is_due || strcmp(ls_symbols.client_state(connection), "exec") != 0 ||
+        ls_statement_session_follows_primary() || is_servers_write(handler, writes)) {
+        return id;
+    }
+    ls_transaction_id_end_committed(connection);
+    return ls_symbols.transaction_id(connection) == LS_NO_TRANSACTION
                ? ls_transaction_id_begin(connection)
-               : LS_NO_TRANSACTION;
+               : id;
 }
 
 static int wait_before_rows(const struct ls_read_waiter *w, void *connection, const void *handler,
@@ -377,6 +382,9 @@ int ls_read_session_lock(void *connection, const void *handler, int type)
     if (ls_server_holds_table_locks()) {
         return ls_read_session_takes_locks() && ls_read_session_waits() ? check_locks(w, connection)
                                                                         : 0;
+    }
+    if (type == LS_F_WRLCK) {
+        ls_server_join_innodb();
     }
     return wait_before_rows(w, connection, handler, type == LS_F_WRLCK);
 }

@@ -495,12 +495,28 @@ bool ls_server_forget_kill(void)
     return true;
 }
 
+typedef void joiner(void *connection, bool whole_transaction, void *engine, unsigned long long id);
+
+static joiner *join_of_series(void)
+{
+    return ls_series() != NULL && ls_series()->has_participants ? ls_symbols.join_11
+                                                                : ls_symbols.join;
+}
+
+void ls_server_join_innodb(void)
+{
+    joiner *join = ls_server_autocommit_is_off() ? join_of_series() : NULL;
+
+    if (join != NULL) {
+        join(ls_server_connection(), true, ls_symbols.find_engine(NULL, LS_DB_TYPE_INNODB), 0);
+    }
+}
+
 void ls_server_follow_rollback(void)
 {
     void *connection = ls_server_connection();
     void *binlog = ls_series_binlog_engine();
-    void (*join)(void *, bool, void *, unsigned long long) =
-        binlog != NULL && ls_series()->has_participants ? ls_symbols.join_11 : ls_symbols.join;
+    joiner *join = join_of_series();
 
     if (connection == NULL || ls_symbols.emulates_binlog == NULL ||
         *ls_symbols.emulates_binlog == 0) {

@@ -194,6 +194,8 @@ typedef void ls_server_error_handler(unsigned code, const char *text, unsigned l
     FN(LS_FOR_SAFETY, begin_transaction,                                                           \
        "_ZN5wsrep11transaction17start_transactionERKNS_14transaction_idE", int, void *transaction, \
        const uint64_t *id)                                                                         \
+    FN(LS_FOR_SAFETY, end_transaction, "_ZN5wsrep11transaction15after_statementEv", int,           \
+       void *transaction)                                                                          \
     FN(0, client_ip, "thd_client_ip", const char *, void *thd)                                     \
     VAR(0, status_variables, "status_vars", const struct ls_server_shown)                          \
     FN(0, describe, "thd_get_error_context_description", char *, void *thd, char *buffer,          \
@@ -245,6 +247,7 @@ typedef void ls_server_error_handler(unsigned code, const char *text, unsigned l
     FN(LS_FOR_TRANSPARENT, passes_filter, "_ZN10Rpl_filter9tables_okEPKcP10TABLE_LIST", bool,      \
        const void *filter, const char *db, const void *tables)                                     \
     /* KILL and shutdown */                                                                        \
+    FN(0, kill_error, "_ZN3THD12killed_errnoEv", int, void *thd)                                   \
     FN(LS_FOR_SAFETY, kill_level, "thd_kill_level", int, const void *thd)                          \
     /* deadlocks between LOCK TABLES and the commit order */                                       \
     FN(LS_FOR_SAFETY, lock_context, "thd_mdl_context", void *, void *thd)                          \

@@ -40,6 +40,28 @@ struct ls_party ls_description_party(void)
     return party;
 }
 
+/* The connection is found with the lock that keeps it from ending. */
+bool ls_description_locks_tables_as(unsigned long id, const char *account)
+{
+    const struct ls_symbols *s = &ls_symbols;
+    void *connection = s->describe != NULL && s->find_connection != NULL && s->unlock_kill != NULL
+                           ? s->find_connection((long long)id, false)
+                           : NULL;
+    char buffer[HEAD_SIZE];
+    struct ls_party party = {};
+
+    if (connection == NULL) {
+        return false;
+    }
+    if (ls_server_has_locked_tables(connection)) {
+        const char *text = s->describe(connection, buffer, sizeof(buffer), 1);
+
+        (void)ls_party_parse(text, strlen(text), &party);
+    }
+    s->unlock_kill(connection);
+    return account[0] != '\0' && strcmp(party.account, account) == 0;
+}
+
 struct process {
     unsigned long id;
     char *command;

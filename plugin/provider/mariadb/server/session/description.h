@@ -9,6 +9,8 @@
 
 /* Returns the connection's id, account and statement, as far as they can be read without a wait. */
 struct ls_party ls_description_party(void);
+/* Whether the connection with this id holds LOCK TABLES, and has that party's account. */
+bool ls_description_locks_tables_as(unsigned long id, const char *account);
 
 /* Whether this is the SQL thread or a worker of an asynchronous replica. */
 bool ls_description_is_of_replica(void);

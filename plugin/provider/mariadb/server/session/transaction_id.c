@@ -17,6 +17,8 @@
 
 constexpr uint64_t TRIAL_ID = UINT64_C(1) << 61;
 
+static _Atomic size_t offset; /* of the transaction in any connection; 0: not found yet */
+
 static void note_table(void *has_sequence, const char *db, const char *table)
 {
     struct ls_frm frm;
@@ -56,10 +58,29 @@ static void *find_transaction(uint64_t *connection)
     return found;
 }
 
+/* The connection must have no transaction, unless the offset is known. */
+static void *transaction_of(void *connection)
+{
+    if (atomic_load(&offset) == 0) {
+        const char *found = find_transaction(connection);
+
+        atomic_store(&offset, found != NULL ? (size_t)(found - (char *)connection) : 0);
+    }
+    const size_t at = atomic_load(&offset);
+    return at != 0 ? (char *)connection + at : NULL;
+}
+
+void ls_transaction_id_end_committed(void *connection)
+{
+    if (ls_symbols.end_transaction != NULL && atomic_load(&offset) != 0 &&
+        strcmp(ls_symbols.transaction_state(connection), "committed") == 0) {
+        (void)ls_symbols.end_transaction(transaction_of(connection));
+    }
+}
+
 /* The id is drawn as the server draws its own, from the count of statements. */
 uint64_t ls_transaction_id_begin(void *connection)
 {
-    static _Atomic size_t offset; /* 0: not found yet */
     const struct ls_symbols *s = &ls_symbols;
 
     if (s->begin_transaction == NULL || s->next_query_id == NULL) {
@@ -68,13 +89,8 @@ uint64_t ls_transaction_id_begin(void *connection)
     const uint64_t id = atomic_fetch_add(s->next_query_id, 1);
 
     s->lock(connection);
-    if (atomic_load(&offset) == 0) {
-        const char *found = find_transaction(connection);
-
-        atomic_store(&offset, found != NULL ? (size_t)(found - (char *)connection) : 0);
-    }
-    const size_t at = atomic_load(&offset);
-    const bool has_begun = at != 0 && s->begin_transaction((char *)connection + at, &id) == 0;
+    void *transaction = transaction_of(connection);
+    const bool has_begun = transaction != NULL && s->begin_transaction(transaction, &id) == 0;
     s->unlock(connection);
     return has_begun ? id : LS_NO_TRANSACTION;
 }

@@ -18,6 +18,11 @@ constexpr uint64_t LS_NO_TRANSACTION = UINT64_MAX;
  */
 uint64_t ls_transaction_id_begin(void *connection);
 
+/* Ends the connection's transaction if it has committed, and ls_transaction_id_begin() has run on
+ * this server. The server forgets that after the arguments of a CALL. The procedure's first
+ * statement would then write in the committed transaction, and abort the server. */
+void ls_transaction_id_end_committed(void *connection);
+
 /* Begins a transaction and sets *id, if this thread's statement has opened a sequence. Call it for
  * a key that arrives without a transaction's id; `key` may be NULL.
  *
