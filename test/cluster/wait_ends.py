@@ -212,7 +212,9 @@ def workers():
         run(pauser, *pause)
         before = run(pauser, snapshot[1])
         run(connect(1), "UPDATE t SET v = v + 1 WHERE id = 1")
-        for statements in [snapshot] + PATCHED * [["LOCK TABLES t READ LOCAL", snapshot[1]]]:
+        # As on a single server, a second lock of the table would queue behind its writer.
+        may_lock = PATCHED and pause in PAUSES
+        for statements in [snapshot] + may_lock * [["LOCK TABLES t READ LOCAL", snapshot[1]]]:
             worker = Client(connect(2), statements)
             check(f"{statements} beside {pause} gets no paused state", worker.ends() and worker.rows == before)
             if not worker.is_alive():

@@ -1,9 +1,8 @@
 # shellcheck shell=bash
-# mydumper and myloader copy a database from one node while the other nodes take writes.
+# mydumper and myloader, and mariadb-dump --parallel, copy a database from one node while the other nodes take writes.
 # shellcheck source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
 test_begin
-"$LS_ROOT/scripts/install-deps" packages mydumper >/dev/null 2>&1 || test_skip "it needs the package mydumper, which Debian 13 lacks"
 must cluster_start 3
 must sql 1 "CREATE DATABASE bank; USE bank; CREATE TABLE debit (id INT PRIMARY KEY, n INT); CREATE TABLE credit LIKE debit;
     INSERT INTO debit SELECT seq, 0 FROM seq_1_to_20000; INSERT INTO credit SELECT * FROM debit"
@@ -27,7 +26,19 @@ copy() {
 
 transfers 1
 transfers 3
-for option in "" --less-locking --trx-consistency-only; do
+if [[ $(mariadb-dump --help) = *--parallel* ]]; then
+    for option in --lock-tables --lock-all-tables; do
+        must install -d -m 777 "$LS_WORK/tab$option"
+        expect "mariadb-dump --parallel $option succeeds" timeout 25 mariadb-dump --no-defaults --user root \
+            --socket "$(node_dir 2)/sock" --parallel=3 --tab "$LS_WORK/tab$option" "$option" bank
+        expect_same "its files have all rows" 40000 "$(awk 'END { print NR }' "$LS_WORK/tab$option"/*.txt)"
+    done
+    # With --lock-tables, the tool unlocks before its workers have ended.
+    expect_same "the latter's are of one moment" 0 "$(awk '{ sum += $2 } END { print sum }' "$LS_WORK/tab--lock-all-tables"/*.txt)"
+    command -v mydumper >/dev/null || exit 0 # Debian 13 lacks it
+fi
+must "$LS_ROOT/scripts/install-deps" packages mydumper
+for option in "" --lock-all-tables --less-locking --trx-consistency-only; do
     name=copy${option//-/_}
     before=$(moved bank)
     must wait_until 30 has_moved $((before + 20))

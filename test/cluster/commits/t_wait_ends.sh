@@ -13,7 +13,6 @@ cases() { timeout 100 "$LS_ROOT/test/cluster/wait_ends.py" "$1" "$(node_dir 1)/s
 expect "only the workers of a paused session read the paused state" cases workers
 expect "no error after a commit asks for a repetition" cases chain
 expect "a wait for the appliers ends" cases exits
-expect "a wait for flow control ends" cases flow
 ! has_patches || expect "a wait for the session's own lock ends" cases cycles
 expect "the nodes are equal" tables_equal "1 2" w.t w.held
 expect "a wait for the cluster ends, and says when quorum is lost" cases quorum

@@ -177,6 +177,11 @@ static int yield(void *connection)
     return LS_HA_ERR_LOCK_DEADLOCK;
 }
 
+static int error_of_failed_wait(void)
+{
+    return ls_server_is_killed() ? LS_HA_ERR_ABORTED_BY_USER : LS_HA_ERR_LOCK_WAIT_TIMEOUT;
+}
+
 /* Returns 0, or the handler's error. An applier that needs the locks aborts and kills the statement
  * before it waits for them. One that is queued behind a LOCK TABLES does neither. */
 static int wait_at_table(const struct ls_read_waiter *w, void *connection)
@@ -190,7 +195,7 @@ static int wait_at_table(const struct ls_read_waiter *w, void *connection)
     }
     if (result != LS_READ_BLOCKS &&
         strcmp(ls_symbols.transaction_state(connection), "must_abort") != 0) {
-        return ls_server_is_killed() ? LS_HA_ERR_ABORTED_BY_USER : LS_HA_ERR_LOCK_WAIT_TIMEOUT;
+        return error_of_failed_wait();
     }
     blocker = ls_session_command() == LS_COMMAND_ROWS ? connection : NULL;
     return yield(connection);
@@ -363,7 +368,7 @@ static int check_locks(const struct ls_read_waiter *w, void *connection)
     if (result == LS_READ_BLOCKS) {
         return yield(connection);
     }
-    return result == LS_READ_CURRENT ? 0 : LS_HA_ERR_LOCK_WAIT_TIMEOUT;
+    return result == LS_READ_CURRENT ? 0 : error_of_failed_wait();
 }
 
 static bool is_replicated(void *connection)
