@@ -141,7 +141,7 @@ static bool yields_its_locks(struct ls_submission *s)
     return atomic_load(&p->stall.locked_out) && yields_unsent(p);
 }
 
-/* The same for a write-set that may still be given up. It checks the client only after a wait. */
+/* The same for a write-set that may still be cancelled. It checks the client only after a wait. */
 static bool stops_waiting(struct ls_submission *s)
 {
     const struct ls_trx *trx = s->user;

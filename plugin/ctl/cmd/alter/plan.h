@@ -18,7 +18,7 @@ enum ls_alter_method {
     LS_ALTER_BY_FENCE,
 };
 
-/* Who waits for the change as a plain statement (ahead.h). */
+/* Which writes wait for the change as a plain statement (ahead.h). */
 struct ls_alter_ahead {
     const char *obstacle; /* why all writes of the cluster do; NULL: the table is built ahead */
     bool is_small;        /* the obstacle is the table's size, so that wait is short */
