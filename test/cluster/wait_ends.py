@@ -207,14 +207,12 @@ def chain():
 def workers():
     """Only those of the session that has paused the node get the paused state."""
     snapshot = ["START TRANSACTION /*!40108 WITH CONSISTENT SNAPSHOT */", "SELECT v FROM t WHERE id = 1"]
-    for pause in [PAUSES[0], PAUSES[2]] + PATCHED * [["LOCK TABLES t READ LOCAL"]]:
+    for pause in PAUSES[0], PAUSES[2]:
         pauser = connect(2)
         run(pauser, *pause)
         before = run(pauser, snapshot[1])
         run(connect(1), "UPDATE t SET v = v + 1 WHERE id = 1")
-        # As on a single server, a second lock of the table would queue behind its writer.
-        may_lock = PATCHED and pause in PAUSES
-        for statements in [snapshot] + may_lock * [["LOCK TABLES t READ LOCAL", snapshot[1]]]:
+        for statements in [snapshot] + PATCHED * [["LOCK TABLES t READ LOCAL", snapshot[1]]]:
             worker = Client(connect(2), statements)
             check(f"{statements} beside {pause} gets no paused state", worker.ends() and worker.rows == before)
             if not worker.is_alive():
@@ -226,6 +224,24 @@ def workers():
         for c in others:
             check(f"{c.statements} beside {pause} reads {c.ends() and c.rows}", c.rows == ((before[0][0] + 1,),))
             c.link.close()
+
+
+def exports():
+    """Beside a tool's LOCK TABLES, only an export of the locked tables does not wait."""
+    holder = connect(2)
+    folder = run(holder, "SELECT @@tmpdir")[0][0]
+    stall("held", "LOCK TABLES {table} READ LOCAL, held2 READ LOCAL", holder)
+    export = f"SELECT * INTO OUTFILE '{folder}/export{{n}}' FROM "
+    worker = Client(connect(2), [export + "held2"])
+    check("an export of a locked table waits", worker.ends() and worker.error == 0)
+    others = [Client(connect(2), [s]) for s in (export + "t", export + "held2, t AS u WHERE 0", WAITS[2][0])]
+    time.sleep(0.5)
+    for c in others:
+        check(f"{c.statements} does not wait", c.is_alive())
+    holder.close()
+    for c in others:
+        check(f"{c.statements} gets {c.ends() and c.error}", c.error == 0)
+        c.link.close()
 
 
 def quorum():
@@ -244,5 +260,5 @@ def quorum():
         os.kill(int(sys.argv[4]), signal.SIGCONT)
 
 
-{f.__name__: f for f in (exits, flow, cycles, chain, workers, quorum)}[sys.argv[1]]()
+{f.__name__: f for f in (exits, flow, cycles, chain, workers, exports, quorum)}[sys.argv[1]]()
 sys.exit(bool(faults))

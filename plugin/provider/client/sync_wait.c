@@ -130,7 +130,8 @@ static bool joins_pause(struct ls_provider *p)
     return joins;
 }
 
-/* The same for a tool that holds the appliers back by LOCK TABLES. */
+/* The same for a tool that holds the appliers back by LOCK TABLES. That says nothing of other
+ * tables, so a worker may read only the locked ones. */
 static bool joins_table_locks(struct ls_provider *p)
 {
     unsigned long holder;
@@ -138,7 +139,8 @@ static bool joins_table_locks(struct ls_provider *p)
     return ls_running_waits_for_lock(&p->running, ls_monitor_position(&p->apply_order) + 1,
                                      &holder) &&
            holder != ls_server_connection_id() && begins_dump() &&
-           ls_description_locks_tables_as(holder, ls_description_party().account);
+           ls_description_locks_tables_as(holder, ls_description_party().account) &&
+           ls_read_session_selects_tables_of(holder);
 }
 
 /* Returns LS_E_INTERRUPTED if the client stops waiting. */

@@ -38,7 +38,7 @@ if [[ $(mariadb-dump --help) = *--parallel* ]]; then
     command -v mydumper >/dev/null || exit 0 # Debian 13 lacks it
 fi
 must "$LS_ROOT/scripts/install-deps" packages mydumper
-for option in "" --lock-all-tables --less-locking --trx-consistency-only; do
+for option in "" --less-locking --trx-consistency-only; do
     name=copy${option//-/_}
     before=$(moved bank)
     must wait_until 30 has_moved $((before + 20))

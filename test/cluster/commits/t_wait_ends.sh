@@ -11,6 +11,7 @@ must sql 1 "CREATE DATABASE w; USE w; CREATE TABLE t (id INT PRIMARY KEY, v INT)
 cases() { timeout 100 "$LS_ROOT/test/cluster/wait_ends.py" "$1" "$(node_dir 1)/sock" "$(node_dir 2)/sock" "$(node_pid 1)"; }
 
 expect "only the workers of a paused session read the paused state" cases workers
+! has_patches || expect "and those of a session with LOCK TABLES only its tables" cases exports
 expect "no error after a commit asks for a repetition" cases chain
 expect "a wait for the appliers ends" cases exits
 ! has_patches || expect "a wait for the session's own lock ends" cases cycles

@@ -13,6 +13,7 @@
 #include "plugin/provider/mariadb/server/abi/symbols.h"
 #include "plugin/provider/mariadb/server/abi/table_use.h"
 #include "plugin/provider/mariadb/server/locks/lock_waits.h"
+#include "plugin/provider/mariadb/server/locks/table_locks.h"
 #include "plugin/provider/mariadb/server/schema/open_table.h"
 #include "plugin/provider/mariadb/server/session/session.h"
 #include "plugin/provider/mariadb/server/session/statement_session.h"
@@ -134,6 +135,42 @@ static bool names_only_servers_tables(void)
         t = t->next;
     }
     return t == NULL;
+}
+
+struct wanted_lock {
+    unsigned long holder;
+    const struct ls_table_use_names *table;
+    bool is_held;
+};
+
+static void find_lock(void *ctx, const struct ls_table_lock *lock)
+{
+    struct wanted_lock *w = ctx;
+
+    w->is_held |= lock->granted && lock->connection_id == w->holder && lock->db != NULL &&
+                  strcmp(lock->db, w->table->db.str) == 0 &&
+                  strcmp(lock->table, w->table->name.str) == 0;
+}
+
+bool ls_read_session_selects_tables_of(unsigned long holder)
+{
+    const struct ls_parsed *p =
+        atomic_load(&sees_locks) ? ls_parsed_find(ls_server_connection()) : NULL;
+
+    if (p == NULL || p->command != LS_SQLCOM_SELECT || p->routine_count != 0) {
+        return false;
+    }
+    for (const struct ls_server_table_use *t = (const void *)p->table; t != NULL; t = t->next) {
+        struct wanted_lock w = {holder, ls_table_use_names(t), false};
+
+        if (w.table != NULL && w.table->db.str != NULL && w.table->name.str != NULL) {
+            ls_table_locks_each_as_client(find_lock, &w);
+        }
+        if (!w.is_held) {
+            return false;
+        }
+    }
+    return p->table != NULL;
 }
 
 /* ROLLBACK AND CHAIN asks while the transaction that it has ended still has its id. */

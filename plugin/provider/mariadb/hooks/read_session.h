@@ -49,5 +49,8 @@ void ls_read_session_unlock(const void *handler);
 bool ls_read_session_sees_locks(void);
 /* Call it when the server releases a transaction, which may have sent a write-set. */
 void ls_read_session_release(bool has_sent);
+/* Whether the statement is a SELECT that names no stored function, and only tables on which the
+ * connection with this id has a lock. */
+bool ls_read_session_selects_tables_of(unsigned long holder);
 
 #endif
