@@ -425,8 +425,8 @@ int ls_read_session_lock(void *connection, const void *handler, int type)
         return ls_read_session_takes_locks() && ls_read_session_waits() ? check_locks(w, connection)
                                                                         : 0;
     }
-    if (type == LS_F_WRLCK) {
-        ls_server_join_innodb();
+    if (type == LS_F_WRLCK && ls_server_autocommit_is_off()) {
+        ls_server_join_innodb(ls_symbols.find_engine(NULL, LS_DB_TYPE_INNODB));
     }
     return wait_before_rows(w, connection, handler, type == LS_F_WRLCK);
 }

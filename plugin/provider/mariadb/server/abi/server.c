@@ -503,12 +503,12 @@ static joiner *join_of_series(void)
                                                                 : ls_symbols.join;
 }
 
-void ls_server_join_innodb(void)
+void ls_server_join_innodb(void *innodb)
 {
-    joiner *join = ls_server_autocommit_is_off() ? join_of_series() : NULL;
+    joiner *join = join_of_series();
 
     if (join != NULL) {
-        join(ls_server_connection(), true, ls_symbols.find_engine(NULL, LS_DB_TYPE_INNODB), 0);
+        join(ls_server_connection(), true, innodb, 0);
     }
 }
 

@@ -117,10 +117,10 @@ bool ls_server_revive(void *connection);
  * other nodes would then get rows that this node does not have. This call registers the binlog with
  * the statement and the transaction, so it behaves as with log_bin. Repeating it has no effect. */
 void ls_server_follow_rollback(void);
-/* Registers InnoDB with this thread's transaction, if autocommit is off. InnoDB omits that after
+/* Registers InnoDB's handlerton with this thread's transaction. InnoDB omits that after
  * SET @v = (SELECT ...), autocommit = 0. COMMIT would then replicate rows that this node loses.
  * Repeating it has no effect. */
-void ls_server_join_innodb(void);
+void ls_server_join_innodb(void *innodb);
 /* The error with which a kill or a time-out has ended its statement; 0: none of these. */
 unsigned ls_server_kill_error(void);
 bool ls_server_gtid_mode(void); /* the server's GTIDs follow the cluster's order */
