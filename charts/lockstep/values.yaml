@@ -32,7 +32,7 @@ settings:
 providerOptions: {}
 # The provider option cluster.transparent, for a new cluster. Empty: on, if the server has the patches.
 transparent: ""
-# cluster.other_engines likewise: refuse (the default), convert or keep.
+# cluster.other_engines likewise: convert (the default), refuse or keep.
 otherEngines: ""
 
 resources:

@@ -7,7 +7,7 @@ static const char *const names[] = {"", "convert", "refuse", "keep"};
 
 enum ls_engine_policy ls_engine_policy_in_force(enum ls_engine_policy chosen)
 {
-    return chosen != LS_ENGINES_UNSET ? chosen : LS_ENGINES_REFUSE;
+    return chosen != LS_ENGINES_UNSET ? chosen : LS_ENGINES_CONVERT;
 }
 
 const char *ls_engine_policy_name(enum ls_engine_policy value)

@@ -137,7 +137,7 @@ node_options() { NODE_OPTIONS=${NODE_OPTIONS:+$NODE_OPTIONS;}$1; }
 # without_switch: a cluster that is bootstrapped from now on has cluster.transparent off. Other providers and releases ignore it.
 without_switch() { export LOCKSTEP_PROVIDER_OPTIONS+="cluster.transparent=no;"; }
 
-# other_engines VALUE: the same for cluster.other_engines, in a test of what `keep` or `convert` allows.
+# other_engines VALUE: the same for cluster.other_engines, in a test of `keep` or `refuse`.
 other_engines() { export LOCKSTEP_PROVIDER_OPTIONS+="cluster.other_engines=$1;"; }
 
 # without_read_wait: the nodes prepared from now on lack wsrep_sync_wait=1, as those of Galera and of earlier releases do.

@@ -50,7 +50,7 @@ class Faults:
 
     def begin(self) -> None:
         is_transparent = "transparent" in self.conditions
-        engines = "keep" if "myisam" in self.conditions else "convert" if is_transparent else "refuse"
+        engines = "keep" if "myisam" in self.conditions else "convert"
         self.choose("transparent", *(("yes", "ON") if is_transparent else ("no", "OFF")))
         self.choose("other_engines", engines, engines)
         if self.source:

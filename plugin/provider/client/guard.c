@@ -5,7 +5,7 @@
 #include "plugin/provider/client/context.h"
 #include "plugin/provider/client/locked.h"
 #include "plugin/provider/client/row_keys.h"
-#include "plugin/provider/ddl/origin/emptying.h"
+#include "plugin/provider/ddl/origin/late_conversion.h"
 #include "plugin/provider/ddl/origin/replace.h"
 #include "plugin/provider/ddl/table_facts.h"
 #include "plugin/provider/mariadb/server/abi/server.h"
@@ -429,6 +429,7 @@ static void begins(const char *text, size_t len)
         ls_changed_settings_begin(text, len);
     }
     if (p != NULL && ls_guarded_session_is_client("")) {
+        ls_late_conversion_await(text, len);
         ls_row_keys_begin_statement(p);
         expect_replacement(p, &(struct ls_sql_text){text, len, 0}); /* it may lock no table */
     }

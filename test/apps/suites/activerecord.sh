@@ -2,7 +2,6 @@
 # Active Record's tests of its MySQL adapter, migrations, transactions and locking. Two tests that dial other sockets are left out.
 packages=(ruby ruby-activerecord ruby-activejob ruby-mysql2 ruby-bcrypt ruby-sqlite3)
 least=900
-converts=yes
 
 fetch() { from_source rails activerecord/test tools; }
 

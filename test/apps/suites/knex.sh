@@ -3,7 +3,6 @@
 # shellcheck source=test/apps/orm.sh
 . "$LS_ROOT/test/apps/orm.sh"
 least=11
-converts=yes
 moves_writer=yes
 
 fetch() { from_npm knex@3.3.0 mysql2@3.27.0; }

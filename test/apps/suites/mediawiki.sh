@@ -2,7 +2,6 @@
 # MediaWiki's installer makes a search index that is still there after a failover.
 packages=(php-cli php-mysql php-xml php-mbstring php-intl)
 least=4
-converts=yes
 
 fetch() { from_package mediawiki mediawiki-classes && rm usr/share/mediawiki/LocalSettings.php; }
 

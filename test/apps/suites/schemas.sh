@@ -1,7 +1,6 @@
 # shellcheck shell=bash disable=SC2034,SC2016 # run reads the variables, and the clients' host expands APPS_*
 # The schemas and first rows of applications load, with the ids that they get on a single server.
 least=4
-converts=yes
 
 fetch() { from_package cacti roundcube-core; }
 

@@ -2,7 +2,6 @@
 # Sequel's specs of its MySQL adapter, and its integration tests.
 packages=(ruby ruby-sequel ruby-mysql2 ruby-minitest-hooks ruby-minitest-global-expectations ruby-minitest-shared-description)
 least=400
-converts=yes
 files=(adapters/mysql_spec integration/{schema,transaction,migrator,dataset,type,prepared_statement,database}_test)
 
 fetch() { from_source ruby-sequel spec lib; }

@@ -2,7 +2,6 @@
 # SQLAlchemy's tests of dialects, sequences and transactions.
 packages=(python3-sqlalchemy python3-mysqldb python3-pytest)
 least=800
-converts=yes
 
 fetch() { from_source sqlalchemy test lib setup.cfg; }
 

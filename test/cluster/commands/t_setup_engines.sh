@@ -43,4 +43,4 @@ expect "the answer yes goes on" answering 0 3 $'y\ny\ny' third
 expect_same "  and converts the table" InnoDB "$(engine_of 3)"
 expect "  which takes writes" query 3 "INSERT INTO shop.item VALUES (2)"
 expect "  and has kept its row" has_rows 3 1,2
-expect_same "  under the default" refuse "$(status_of 3 lockstep_other_engines)"
+expect_same "  under the default" convert "$(status_of 3 lockstep_other_engines)"

@@ -15,7 +15,8 @@ dump() { mariadb-dump --no-defaults --user=root --socket="$(node_dir 1)/sock" "$
 
 must sql 1 "CREATE DATABASE t; INSTALL SONAME 'ha_archive'; INSTALL SONAME 'ha_blackhole'; USE t;
     CREATE TABLE i (id INT PRIMARY KEY, v INT); INSERT INTO i VALUES (1, 0); CREATE TABLE fired LIKE i"
-expect "a new MyISAM table is refused" fails "CREATE TABLE m (id INT) ENGINE=MyISAM" "cluster.other_engines=refuse"
+must on 1 "CREATE TABLE m (id INT PRIMARY KEY) ENGINE=MyISAM; INSERT INTO m VALUES (1)"
+expect_same "a new MyISAM table is converted" "InnoDB/InnoDB 1/1" "$(engine m) $(both "SELECT * FROM m")"
 for kind in MyISAM Aria MEMORY CSV ARCHIVE; do
     must on_each "CREATE TABLE $kind (id INT NOT NULL, v INT NOT NULL) ENGINE=$kind; INSERT INTO $kind VALUES (1, 0)"
     statements=("INSERT IGNORE INTO $kind VALUES (2, 0)" "TRUNCATE $kind")

@@ -3,6 +3,7 @@
 . "$(dirname "$0")/lib.sh"
 . "$(dirname "$0")/async_source.sh"
 NODE_CNF+=$'\nevent-scheduler=ON'
+other_engines refuse
 test_begin
 [ "${PATCHES:-}" != no ] || test_skip "without patches the replica stops at the CREATE TABLE"
 must cluster_start 2

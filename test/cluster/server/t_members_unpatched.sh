@@ -6,7 +6,6 @@
 . "$(dirname "$0")/lacking.sh"
 node_options "ddl.build_min_size=0"
 without_switch
-other_engines convert
 test_begin
 must with_plugin
 must cluster_prepare 3
@@ -60,13 +59,10 @@ must sql 1 "CREATE SEQUENCE t.s NOCACHE; CREATE SEQUENCE t.cached INCREMENT BY 0
 must unpatched node_start 3
 expect "with the switch on, status warns of it" eventually problem_is transparent-limited warning 3
 expect "it takes writes" sql 3 "INSERT INTO t.k VALUES ('taken'); CREATE TABLE t.plain (id SERIAL); UPDATE t.days SET day = 2"
-expect "but not a table that would stay MyISAM" fails_for "cannot convert a table.*ENGINE=InnoDB" 3 "CREATE TABLE t.own (id INT) ENGINE=MyISAM"
-expect "  or become that" fails_for "cannot convert a table" 3 "ALTER TABLE t.plain ENGINE=Aria"
-must sql 1 "CREATE TABLE t.converted (id INT PRIMARY KEY) ENGINE=MyISAM"
-must tables_equal "1 3" t.converted
-expect "  nor a converted table's foreign key" fails_for "cannot leave out a foreign key" 3 \
-    "ALTER TABLE t.converted ADD FOREIGN KEY (id) REFERENCES t.converted (id)"
-expect "nor an event that would run twice" fails_for "cannot share an event" 3 "ALTER EVENT t.e ENABLE"
+expect "and converts a new table" sql 3 "CREATE TABLE t.own (id INT PRIMARY KEY) ENGINE=MyISAM; INSERT INTO t.own VALUES (1)"
+expect "  whose rows reach the other nodes" tables_equal "1 3" t.own
+expect "but gives no InnoDB table another engine" fails_for "cannot convert a table.*ENGINE=InnoDB" 3 "ALTER TABLE t.plain ENGINE=Aria"
+expect "nor takes an event that would run twice" fails_for "cannot share an event" 3 "ALTER EVENT t.e ENABLE"
 expect "nor an id that another node can generate too" fails_for "node[12] can generate the same ids" 3 "INSERT INTO t.days (day) VALUES (3)"
 no_values="lacks a patch to reserve the values of a sequence"
 for s in t.s t.cached; do

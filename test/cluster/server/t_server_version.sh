@@ -6,7 +6,6 @@ IFS=.- read -r major minor patch _ < <(mariadbd --version | sed 's/.* Ver //')
 if [ "$major" = 10 ]; then announced=5.7.44 record=mysql_upgrade_info; else announced=10.6.0 record=mariadb_upgrade_info; fi
 NODE_CNF="version=$announced-MariaDB"
 without_switch
-other_engines convert
 test_begin
 must with_plugin
 must cluster_start 2

@@ -2,6 +2,7 @@
 # shellcheck shell=bash source=test/cluster/lib.sh
 export LOCKSTEP_SERVER_PATCHES=no
 . "$(dirname "$0")/lib.sh"
+other_engines refuse
 test_begin
 must cluster_start 2
 must sql 1 "CREATE DATABASE t"

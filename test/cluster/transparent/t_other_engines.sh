@@ -6,7 +6,7 @@
 . "$(dirname "$0")/backup.sh"
 without_switch
 test_begin
-[ "${PATCHES:-}" != no ] || test_skip "a node without patches has no cluster.transparent, and converts no table"
+[ "${PATCHES:-}" != no ] || test_skip "a node without patches has no cluster.transparent"
 must with_plugin
 is() { for i in "${@:2}"; do [ "$(status "$i" lockstep_other_engines)" = "$1" ] || return 1; done; }
 choose() { ctl_exits 0 "$2" set "cluster.other_engines=$1" && wait_until 30 is "${1,,}" "${@:2}"; }

@@ -1,8 +1,7 @@
 # shellcheck shell=bash
-# A converted table has the foreign keys, indexes and column types of the engine that it asked for, and a disconnect that loses its rows is reported.
+# A converted table has the indexes and column types of the engine that it asked for.
 # shellcheck source=test/cluster/transparent.sh
 . "$(dirname "$0")/transparent.sh"
-other_engines convert
 test_begin
 must with_plugin
 must cluster_start 2
@@ -22,15 +21,11 @@ SQL
 # alike DESCRIPTION SQL: a session that is not replicated keeps its engines, and so stands for a single server.
 alike() { expect "$1" diff <(run "SET wsrep_on = OFF; USE own" "$2" | sort) <(run "USE t" "$2" | sort); }
 
-alike "ALTER TABLE adds no foreign key" "CREATE TABLE author (id INT PRIMARY KEY) ENGINE=MyISAM|
-    CREATE TABLE book (id INT PRIMARY KEY, author INT, editor INT) ENGINE=MyISAM AVG_ROW_LENGTH=50|
-    ALTER TABLE book ADD CONSTRAINT by_author FOREIGN KEY (author) REFERENCES author (id) ON DELETE CASCADE|
+alike "the statement that asks for another engine adds no foreign key" "CREATE TABLE author (id INT PRIMARY KEY) ENGINE=MyISAM|
+    CREATE TABLE book (id INT PRIMARY KEY, author INT, editor INT REFERENCES nowhere (id)) ENGINE=MyISAM AVG_ROW_LENGTH=50|
+    ALTER TABLE book ENGINE=Aria, ADD CONSTRAINT by_author FOREIGN KEY (author) REFERENCES author (id) ON DELETE CASCADE|
     INSERT INTO author VALUES (1)| INSERT INTO book VALUES (1, 1, 1), (2, 9, 9)| REPLACE INTO author VALUES (1)| TRUNCATE author|
-    SELECT COUNT(*) FROM book"
-alike "also after a rename and a copy, in a column, and under LOCK TABLES" "RENAME TABLE book TO volume| CREATE TABLE twin LIKE volume|
-    ALTER TABLE twin ADD shelf INT REFERENCES nowhere (id) AFTER id, ADD FOREIGN KEY (id) REFERENCES author (id)|
-    LOCK TABLES volume WRITE| ALTER TABLE volume ADD FOREIGN KEY (id) REFERENCES author (id)|
-    ALTER TABLE volume ADD FOREIGN KEY named (editor) REFERENCES author (id)| UNLOCK TABLES| INSERT INTO twin VALUES (5, 5, 5, 5)"
+    SELECT COUNT(*) FROM book| RENAME TABLE book TO volume| CREATE TABLE twin LIKE volume"
 alike "there is no key to drop, but its index" "ALTER TABLE volume DROP FOREIGN KEY by_author| DROP INDEX by_author ON volume"
 alike "the index has the constraint's name, unless there is one" "CREATE TABLE note (id INT PRIMARY KEY, p INT, q INT, KEY (q, p),
     CONSTRAINT fk FOREIGN KEY (p) REFERENCES author (id), CONSTRAINT needless FOREIGN KEY (q) REFERENCES author (id)) ENGINE=Aria"
@@ -42,7 +37,7 @@ alike "variables keep their types" "CREATE PROCEDURE p() BEGIN
         SET default_storage_engine = MyISAM; CREATE TABLE w2 SELECT label FROM seq_1_to_3; SELECT @@default_storage_engine;
         CREATE TABLE w3 ROW_FORMAT=FIXED SELECT id FROM volume WHERE id > total;
         UPDATE w SET w.label = 'a longer label', w.total = 1234.56;
-    END| CALL p()| SELECT * FROM w| ALTER TABLE w2 ADD FOREIGN KEY (label) REFERENCES nowhere (label)"
+    END| CALL p()| SELECT * FROM w"
 alike "a handler for warnings does not end a procedure" "BEGIN NOT ATOMIC DECLARE EXIT HANDLER FOR SQLWARNING SELECT 'ended';
     CREATE TABLE h (a INT PRIMARY KEY) ENGINE=MEMORY; SELECT 'runs on'; END"
 expect "variables beside another engine's options are refused" refused 1180 1 \
@@ -59,16 +54,7 @@ expect "a partition may name the engine that SHOW CREATE TABLE prints" sql 1 "US
 expect "and the table keeps its label" grep -q AVG_ROW_LENGTH=1266000000 <<<"$(sql 1 "SHOW CREATE TABLE t.parts")"
 
 must sql 1 "CREATE TABLE t.review (id INT PRIMARY KEY, author INT) ENGINE=MyISAM"
-key="ADD FOREIGN KEY (author) REFERENCES author (id) ON DELETE CASCADE"
-expect "lockstepctl alter adds no foreign key either" ctl_exits 4 1 alter t.review "$key" --yes
-expect "and says how to get one" ctl_said "ALTER TABLE .t.\..review. AVG_ROW_LENGTH=0, ALGORITHM=INSTANT"
-must sql 1 "ALTER TABLE t.review AVG_ROW_LENGTH=0, ALGORITHM=INSTANT"
-expect "which works" ctl_exits 0 1 alter t.review "$key" --yes
-expect "so that the key counts" refused 1452 1 "INSERT INTO t.review VALUES (1, 99)"
-
-must sql 2 "SET autocommit = 0; INSERT INTO t.h VALUES (1); ROLLBACK; INSERT INTO t.h VALUES (2); COMMIT; SELECT * FROM t.h; INSERT INTO t.author VALUES (3)" >/dev/null
-must sql 2 "SET autocommit = 0; INSERT INTO t.author VALUES (4); INSERT INTO t.h VALUES (4)"
-expect "a disconnect that loses rows is logged" eventually log_says 2 "ended without a commit, so its changes of t.h are lost"
-expect_same "and counted, unlike a rollback or another table's rows" 1 "$(status 2 lockstep_converted_rollbacks)"
+expect "lockstepctl alter adds a foreign key" ctl_exits 0 1 alter t.review "ADD FOREIGN KEY (author) REFERENCES author (id)" --yes
+expect "which counts" refused 1452 1 "INSERT INTO t.review VALUES (1, 99)"
 must sql 1 "SET wsrep_on = OFF; DROP DATABASE own"
 expect "verify finds the nodes equal" ctl_exits 0 1 verify

@@ -9,7 +9,6 @@ log-slave-updates"
 . "$(dirname "$0")/backup.sh"
 node_options cluster.transparent=yes
 profile_without schema "two clusters would each create it"
-other_engines convert
 test_begin
 must with_plugin
 must cluster_start 1

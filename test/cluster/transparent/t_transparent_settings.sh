@@ -5,7 +5,6 @@
 NODE_CNF+="
 default-storage-engine=Aria"
 node_options "cluster.transparent=yes"
-other_engines convert
 test_begin
 must with_plugin
 must cluster_start 2

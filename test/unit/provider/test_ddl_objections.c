@@ -97,7 +97,6 @@ static const struct row refusals[] = {
 
     TOLD(REFUSED, "cannot share an event", .cannot_share_event = true),
     TOLD(REFUSED, "cannot convert a table", .cannot_convert = true),
-    TOLD(REFUSED, "cannot leave out a foreign key", .cannot_ignore_key = true),
     TOLD(REFUSED, "Node n2 has not reported", .member = {.is_found = true, .name = "n2"}),
 };
 constexpr size_t REFUSALS = sizeof(refusals) / sizeof(refusals[0]);

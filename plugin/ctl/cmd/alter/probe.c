@@ -7,7 +7,6 @@
 
 #include "plugin/ctl/cmd/alter/ahead.h"
 #include "plugin/ctl/cmd/alter/nodes.h"
-#include "plugin/sql/engines.h"
 
 #include <mysqld_error.h>
 #include <stdio.h>
@@ -138,28 +137,13 @@ static bool read_original(struct ls_alter_run *r, struct ls_alter_table *t)
     return true;
 }
 
-/* Refuses a new foreign key of a table that cluster.other_engines has converted. A plain ALTER
- * TABLE leaves that key out, and the other methods would enforce it. */
-static bool check_converted(struct ls_alter_run *r, const struct ls_alter_table *t)
-{
-    const char *options = strstr(t->definition, "\n) ENGINE=InnoDB");
-
-    return json_array_size(r->change.parents) == 0 || options == NULL ||
-           strstr(options, " " LS_ENGINES_LABEL) == NULL ||
-           REFUSE(r,
-                  "it was converted from a storage engine that ignores foreign keys, and "
-                  "applications may rely on that. To have the key enforced, first run: ALTER "
-                  "TABLE %s " LS_ENGINES_NO_LABEL ", ALGORITHM=INSTANT",
-                  r->quoted.text);
-}
-
 bool ls_alter_plan_try(struct ls_alter_run *r, struct ls_alter_plan *plan)
 {
     struct ls_ctl_node *n = r->node;
     char name[LS_ALTER_NAME_SIZE + 8];
 
     *plan = (struct ls_alter_plan){};
-    if (!read_original(r, &plan->original) || !check_converted(r, &plan->original)) {
+    if (!read_original(r, &plan->original)) {
         return false;
     }
     plan->ahead = ls_alter_ahead_begin(r, &plan->original);

@@ -6,20 +6,13 @@
 #include "plugin/provider/ddl/table_facts.h"
 #include "plugin/provider/mariadb/server/abi/server.h"
 #include "plugin/provider/mariadb/server/schema/frm_file.h"
-#include "plugin/provider/mariadb/server/session/public_session.h"
-#include "plugin/provider/mariadb/server/session/session.h"
 #include "plugin/provider/mariadb/server/session/statement_session.h"
-#include "plugin/provider/mariadb/server/sql/own_session.h"
 #include "plugin/provider/transparent/engine_choice.h"
-#include "plugin/sql/engines.h"
 #include "plugin/sql/local_writes.h"
 
 #include "wsrep/base/hash.h"
-#include "wsrep/base/logger.h"
 
 #include <stdatomic.h>
-#include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 constexpr size_t DROPS_KEPT = 16384;
@@ -126,49 +119,5 @@ void ls_emptying_examine(const struct ls_ddl_request *r, struct ls_ddl_objection
             exists(&r->tables[i])) {
             note_drop(&r->tables[i]);
         }
-    }
-}
-
-/* ---- a conversion after the statement ---- */
-
-/* The name is spelt as in the statement, and so in the session's character set and sql_mode. */
-bool ls_late_conversion_plan(struct ls_ddl_request *r)
-{
-    const struct ls_public_session *session = ls_public_session();
-    const struct ls_lexer *db = &r->sent.head.object.db, *name = &r->sent.head.object.name;
-    const struct ls_table_name *n = ls_ddl_request_table(r, 0);
-    struct ls_ddl_late_conversion *plan = &r->outer.late_conversion;
-
-    if (r->sent.head.verb != LS_VERB_CREATE || n == NULL || session == NULL ||
-        !session->was_queried || name->size == 0 || ls_frm_has_file(n->db, n->table, "frm") ||
-        !ls_emptying_has_dropped(n)) {
-        return false;
-    }
-    plan->table = *n;
-    snprintf(plan->alter, sizeof(plan->alter), "ALTER TABLE %.*s%s%.*s " LS_ENGINES_CLAUSES,
-             (int)db->size, db->size > 0 ? db->at : "", db->size > 0 ? "." : "", (int)name->size,
-             name->at);
-    return true;
-}
-
-/* The statement's own queries end while its session is open. */
-void ls_late_conversion_run(void)
-{
-    struct ls_ddl_late_conversion *plan = &ls_ddl_request()->outer.late_conversion;
-
-    if (plan->alter[0] == '\0' || ls_public_session() != NULL) {
-        return;
-    }
-    const struct ls_ddl_late_conversion due = *plan;
-
-    plan->alter[0] = '\0';
-    if (ls_session_error() != 0 || !ls_frm_has_file(due.table.db, due.table.table, "frm")) {
-        return;
-    }
-    const unsigned error = ls_own_session_execute_logged_here(due.alter);
-    if (error != 0) {
-        ls_warn("Cannot convert the new table %s.%s to InnoDB (error %u), so writes to it are "
-                "refused. Correct its definition, and load it again",
-                due.table.db, due.table.table, error);
     }
 }

@@ -12,14 +12,4 @@ void ls_emptying_examine(const struct ls_ddl_request *r, struct ls_ddl_objection
  * converted, and a dump's keeps its AUTO partitions, because a refusal would leave none. */
 bool ls_emptying_has_dropped(const struct ls_table_name *t);
 
-/* Lets a dump create a MyISAM, Aria or MEMORY table again that it has just dropped, on a node that
- * cannot reword the statement. A refusal would leave no table. All nodes create it as it is, and
- * the session converts the empty table to InnoDB before its next statement. If InnoDB cannot take
- * the definition, the table keeps its engine, and its rows are refused.
- *
- * Returns whether the request is such a CREATE TABLE, and then plans the conversion. */
-bool ls_late_conversion_plan(struct ls_ddl_request *r);
-/* Carries that plan out. Call it when a statement has ended. */
-void ls_late_conversion_run(void);
-
 #endif

@@ -7,10 +7,9 @@
 #include "plugin/provider/ddl/origin/build.h"
 #include "plugin/provider/ddl/origin/emptying.h"
 #include "plugin/provider/ddl/origin/evidence.h"
+#include "plugin/provider/ddl/origin/late_conversion.h"
 #include "plugin/provider/ddl/origin/passwords.h"
-#include "plugin/provider/ddl/origin/to_innodb.h"
 #include "plugin/provider/ddl/origin/unsafe.h"
-#include "plugin/provider/ddl/rules/conversion.h"
 #include "plugin/provider/ddl/session_settings.h"
 #include "plugin/provider/ddl/unread_views.h"
 #include "plugin/provider/mariadb/abilities.h"
@@ -36,12 +35,10 @@
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/replica.h"
 #include "plugin/provider/node/state.h"
-#include "plugin/provider/transparent/engine_choice.h"
 #include "plugin/provider/transparent/event_statements.h"
 #include "plugin/sql/assignments.h"
 #include "plugin/sql/clauses.h"
 #include "plugin/sql/command.h"
-#include "plugin/sql/engines.h"
 #include "plugin/sql/rewrite.h"
 
 #include "wsrep/base/text.h"
@@ -324,14 +321,6 @@ struct ls_ddl_objections ls_examine_statement(struct ls_provider *p, struct ls_d
 
 /* ---- abilities ---- */
 
-static bool is_innodb(const char *db, const char *table)
-{
-    const struct ls_table_traits traits = ls_table_traits_get(
-        (struct ls_piece){db, strlen(db)}, (struct ls_piece){table, strlen(table)});
-
-    return ls_table_has(&traits, LS_TRAIT_INNODB);
-}
-
 /* Whether the statement would enable an event here that the writer runs too, or would leave one to
  * this node alone. Shared events outlast the switch. */
 static bool needs_shared_events(const struct ls_statement *st)
@@ -343,49 +332,6 @@ static bool needs_shared_events(const struct ls_statement *st)
                                       !ls_frm_is_missing("mysql", LS_EVENT_TABLE));
 }
 
-/* Whether cluster.other_engines would convert or refuse the statement's table. That is its first
- * key, or for ALTER TABLE one of the first two. */
-static bool needs_conversion(const struct ls_ddl_request *r)
-{
-    const struct ls_statement *st = &r->sent.head;
-    bool is_converted = false;
-
-    if (ls_engine_choice() == LS_ENGINES_KEEP || st->target != LS_ON_TABLE) {
-        return false;
-    }
-    char *converted = ls_engines_convert(&r->sent.text, ls_session_default_engine()).text;
-    for (size_t i = 0; converted != NULL && i < (st->verb == LS_VERB_ALTER ? 2U : 1U); i++) {
-        const struct ls_table_name *n = ls_ddl_request_table(r, i);
-
-        is_converted |= n != NULL && !ls_conversion_is_servers_schema(n->db) &&
-                        (st->verb == LS_VERB_CREATE || is_innodb(n->db, n->table));
-    }
-    free(converted);
-    return is_converted;
-}
-
-/* Whether ALTER TABLE gives a converted table a foreign key, which another node would leave out. */
-static bool needs_ignored_key(const struct ls_ddl_request *r)
-{
-    struct ls_lexer s = ls_lexer_begin(&r->sent.text);
-    char table[LS_TABLE_NAME_SIZE];
-    struct ls_alter alter;
-
-    if (ls_engine_choice() != LS_ENGINES_CONVERT || !ls_clauses_read_alter(&r->sent.text, &alter) ||
-        alter.asks_innodb_of_table || !ls_lexer_seek(&s, "REFERENCES")) {
-        return false;
-    }
-    (void)ls_lexer_unquote(&alter.table.name, table, sizeof(table));
-    for (size_t i = 0; i < r->in.key_count; i++) {
-        const struct ls_table_name *n = ls_ddl_request_table(r, i);
-
-        if (n != NULL && strcasecmp(n->table, table) == 0 && ls_to_innodb_has_converted(n)) {
-            return true;
-        }
-    }
-    return false;
-}
-
 /* The switch leaves the statements of an asynchronous primary as they are. */
 static void examine_own_abilities(struct ls_ddl_request *r, struct ls_ddl_objections *o)
 {
@@ -394,14 +340,8 @@ static void examine_own_abilities(struct ls_ddl_request *r, struct ls_ddl_object
     }
     o->cannot_share_event =
         ls_node_abilities_lack(LS_CAN_SHARE_EVENTS) && needs_shared_events(&r->sent.head);
-    if (!ls_node_abilities_lack(LS_CAN_CONVERT_ENGINES)) {
-        return;
-    }
-    if (needs_conversion(r)) {
-        o->cannot_convert = !ls_late_conversion_plan(r);
-        o->forbids_engines = ls_engine_choice() == LS_ENGINES_REFUSE;
-    } else {
-        o->cannot_ignore_key = needs_ignored_key(r);
+    if (ls_node_abilities_lack(LS_CAN_CONVERT_ENGINES)) {
+        ls_late_conversion_examine(r, o);
     }
 }
 

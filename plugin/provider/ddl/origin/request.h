@@ -100,10 +100,13 @@ struct ls_ddl_outer {
         bool takes_note;
     } conversion;
 
-    /* Of emptying.c. */
+    /* Of late_conversion.c. */
     struct ls_ddl_late_conversion {
         char alter[4 * LS_TABLE_NAME_SIZE + 256]; /* empty: none is planned */
         struct ls_table_name table;
+        bool is_new; /* else it is to lose its label */
+        bool is_running;
+        struct ls_unconverted *listed; /* NULL: none */
     } late_conversion;
 
     /* Of replace.c. */

@@ -48,14 +48,6 @@ static void word_converted(const struct ls_table_name *t, const char *engine)
              t->table, engine);
 }
 
-static void word_ignored(const struct ls_table_name *t)
-{
-    snprintf(state()->warning, sizeof(state()->warning),
-             "Table '%s' has no foreign keys, like the storage engine from which it was converted. "
-             "ALTER TABLE ... ENGINE=InnoDB makes it an ordinary table",
-             t->table);
-}
-
 static void word_kept(const struct ls_table_name *t, const char *engine, const char *why,
                       unsigned error)
 {
@@ -354,21 +346,13 @@ static void leave_out_foreign_keys_of(const struct ls_table_name *t, const struc
     free(utf8);
 }
 
-/* Executes a statement that asks for none of the three engines on a converted table, unless it can
- * stay as it is. One that asks for InnoDB makes it an ordinary table. */
-static bool alter_converted(const struct ls_sql_text *text, struct ls_engines_conversion *c,
-                            const struct ls_table_name *t, bool *ok)
+/* Executes a statement that asks for InnoDB on a converted table, which becomes an ordinary one. */
+static bool remove_label(const struct ls_sql_text *text, struct ls_engines_conversion *c, bool *ok)
 {
-    if (names_innodb(text)) {
-        c->text = ls_clauses_add_first(text, LS_ENGINES_NO_LABEL, &c->len);
-    } else {
-        leave_out_foreign_keys_of(t, text, c);
-        word_ignored(t);
-    }
+    c->text = ls_clauses_add_first(text, LS_ENGINES_NO_LABEL, &c->len);
     if (c->text != NULL) {
         *ok = execute(c->text, c->len);
     }
-    state()->warning[0] = '\0';
     return c->text != NULL;
 }
 
@@ -403,14 +387,10 @@ bool ls_to_innodb_alter(struct ls_ddl_hooked *s, void (*catch_up)(void), bool *o
     if (choice == LS_ENGINES_KEEP) {
         return false;
     }
-    const bool depends_on_label = choice == LS_ENGINES_CONVERT &&
-                                  (has_foreign_keys(text) || names_innodb(text)) &&
-                                  !ls_clauses_have_parameter(text);
-    if (c->text == NULL && !depends_on_label) {
+    if (c->text == NULL && (!names_innodb(text) || ls_clauses_have_parameter(text))) {
         return false;
     }
     catch_up();
-    return c->text != NULL
-               ? alter_engine(text, c, &s->table, choice, ok)
-               : ls_to_innodb_has_converted(&s->table) && alter_converted(text, c, &s->table, ok);
+    return c->text != NULL ? alter_engine(text, c, &s->table, choice, ok)
+                           : ls_to_innodb_has_converted(&s->table) && remove_label(text, c, ok);
 }

@@ -262,9 +262,6 @@ struct ls_ddl_plan ls_ddl_judge(const struct ls_ddl_objections *o)
         REFUSE(o->cannot_convert,
                REFUSED "This node cannot convert a table to InnoDB for cluster.other_engines: its "
                        "server " LACKS ". Give the table ENGINE=InnoDB, or use another node"),
-        REFUSE(o->cannot_ignore_key, REFUSED
-               "This node cannot leave out a foreign key of a converted table: its "
-               "server " LACKS ". Add ENGINE=InnoDB to enforce the key, or use another node"),
         REFUSE(o->member.is_found && o->member.lack == NULL,
                REFUSED "Node %.64s has not reported whether its server can apply this statement. "
                        "Check that node, and try again",

@@ -112,7 +112,7 @@ struct ls_ddl_objections {
     bool lacks_definer_right; /* the server's check has set the client's error */
 
     /* This node's server lacks a patch that it needs (rule 70). */
-    bool cannot_share_event, cannot_convert, cannot_ignore_key;
+    bool cannot_share_event, cannot_convert;
     bool forbids_engines; /* cluster.other_engines=refuse, which words the second */
 
     /* Another member's may. Without `lack`, that member has not reported its abilities. */

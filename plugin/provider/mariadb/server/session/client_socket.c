@@ -65,12 +65,20 @@ bool ls_client_socket_exists(void)
     return connection != NULL && find_net(connection, &net);
 }
 
+static thread_local bool is_ignored;
+
+void ls_client_socket_ignore(bool on)
+{
+    is_ignored = on;
+}
+
 bool ls_client_socket_is_closed(void)
 {
     const char *connection = ls_server_connection();
     struct ls_server_net net;
 
-    return connection != NULL && find_net(connection, &net) && ls_hang_up_is_by_peer(net.fd);
+    return !is_ignored && connection != NULL && find_net(connection, &net) &&
+           ls_hang_up_is_by_peer(net.fd);
 }
 
 bool ls_client_stops_waiting(void)

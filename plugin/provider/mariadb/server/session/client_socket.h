@@ -16,6 +16,8 @@ bool ls_client_socket_close_any_after_answer(void);
 bool ls_client_socket_exists(void);
 /* Whether that client has disconnected. It costs a system call. */
 bool ls_client_socket_is_closed(void);
+/* Makes that function say no, around work for which the client does not wait. */
+void ls_client_socket_ignore(bool on);
 /* Whether a wait of this thread must end: its statement is killed, or its client has disconnected.
  * Work that has begun goes on after a disconnect, as on a single server. */
 bool ls_client_stops_waiting(void);
