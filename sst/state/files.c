@@ -16,12 +16,13 @@
 static const struct ls_state_file log_file = ROW("lockstep-*.sst", NODE, STAYS, REMOVED, REMOVED);
 
 /* The [commits that a vote has discarded](../operating/failures.md#a-vote-has-discarded-a-commit):
-   their list, and a file for each, which is encrypted like the log. Only you delete those */
+   their list, and a file for each, which is encrypted like the log. Lockstep never deletes a
+   commit's file */
 static const struct ls_state_file discarded_file =
     ROW("lockstep-discarded*.sst", CLUSTER, STAYS, STAYS, STAYS);
 
-/* With `log_bin`, until a clean stop: a hard link to the binary log's current file, [for a start
-   after a crash](single-sync.md#after-a-crash) (in the binary log's directory) */
+/* A hard link to the current binary log, in the binary log's directory. A node with `log_bin` needs
+   it [for a start after a crash](single-sync.md#after-a-crash), and removes it at a clean stop */
 static const struct ls_state_file binlog_link =
     ROW("lockstep-*.link", DATABASE, WITH_DATABASE, REMOVED, REMOVED);
 
