@@ -42,9 +42,10 @@ enum lockstep_text_event {
     LOCKSTEP_TEXT_QUERY = 0,   /* or a statement of a stored program */
     LOCKSTEP_TEXT_PREPARE = 1, /* outside a stored program, a statement was prepared */
     LOCKSTEP_TEXT_EXECUTE = 2, /* or a prepared one begins */
+    LOCKSTEP_TEXT_WARNING = 3, /* the statement raises a warning with this text */
 };
 
-/* Follows `begins`, and says what the text is. */
+/* Says what a text is. Except for a warning, it follows `begins`. */
 typedef void (*lockstep_guard_text_fn)(enum lockstep_text_event event, const char *text,
                                        size_t len);
 

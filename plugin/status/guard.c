@@ -54,6 +54,10 @@ static void pass_general(const struct mysql_event_general *e)
         explain_text(command, text, len);
     } else if (e->event_subclass == MYSQL_AUDIT_GENERAL_ERROR) {
         provider->fails((unsigned)e->general_error_code, command);
+#ifdef MYSQL_AUDIT_GENERAL_WARNING /* from MariaDB 10.11.5 on */
+    } else if (e->event_subclass == MYSQL_AUDIT_GENERAL_WARNING && explain != NULL) {
+        explain(LOCKSTEP_TEXT_WARNING, command, strlen(command));
+#endif
     } else if (e->event_subclass == MYSQL_AUDIT_GENERAL_STATUS) {
         provider->has_executed(e->query_id, text, len, e->general_error_code != 0);
         if (e->general_error_code == 0 &&

@@ -19,12 +19,14 @@
 #include <stdatomic.h>
 #include <stdlib.h>
 #include <string.h>
+#include <strings.h>
 
 #define NEW_TABLE (UINT32_C(1) << 31)  /* stands for the table of a CREATE TABLE ... SELECT */
 #define TIME_LIMIT (UINT32_C(1) << 30) /* stands for max_statement_time */
 #define STALE_GTID (UINT32_C(1) << 29) /* the server has left it the GTID of failed DDL */
 #define NEW_PATH (UINT32_C(1) << 28)   /* stands for a path that has yet to be read */
 #define KEPT (UINT32_C(1) << 27)       /* stands for a setting that an open table keeps */
+#define ODD_DATES (UINT32_C(1) << 26)  /* stands for the sql_mode ALLOW_INVALID_DATES */
 
 #define NO_CHANGE                                                                                  \
     "Refused, and no node has changed. A generated column may depend on a setting such as "        \
@@ -59,6 +61,7 @@ static atomic_bool was_any_set; /* by any statement since the start */
 static thread_local struct {
     unsigned long long opener; /* its end must close a table; 0: none */
     unsigned long long locker; /* the last one that has locked any table */
+    bool has_warned;           /* the present one */
 } statements;
 
 /* ---- what a text sets ---- */
@@ -338,12 +341,29 @@ void ls_changed_settings_catch_up(const char *text, size_t len)
     read_path(text, len);
 }
 
+/* The mode may be set through a variable or a prepared text, so any statement counts. */
+static bool names_invalid_dates(const char *text, size_t len)
+{
+    static const char before[] = "ALLOW", after[] = "_INVALID_DATES";
+
+    for (const char *at = text, *end = text + len;
+         (at = memchr(at, '_', (size_t)(end - at))) != NULL; at++) {
+        if ((size_t)(at - text) >= strlen(before) && (size_t)(end - at) >= strlen(after) &&
+            strncasecmp(at, after, strlen(after)) == 0 &&
+            strncasecmp(at - strlen(before), before, strlen(before)) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* A program hides the text that has called it. Under LOCK TABLES no statement reports a lock. */
 void ls_changed_settings_begin(const char *text, size_t len)
 {
     const uint32_t for_any = set_in(text, len, false, LS_SET_PROGRAM | LS_SET_STATEMENT);
 
-    add_to_session(for_any & TIME_LIMIT);
+    statements.has_warned = false;
+    add_to_session((for_any & TIME_LIMIT) | (names_invalid_dates(text, len) ? ODD_DATES : 0));
     if ((for_any & ~TIME_LIMIT) != 0) {
         struct ls_lexer s = ls_lexer_begin(&(struct ls_sql_text){text, len, 0});
         const bool may_lock =
@@ -366,6 +386,21 @@ void ls_changed_settings_note_timeout(void)
 bool ls_changed_settings_may_time_out(void)
 {
     return ls_mirror_had_time_limit() || (of_session() & TIME_LIMIT) != 0;
+}
+
+bool ls_changed_settings_may_allow_invalid_dates(void)
+{
+    return ls_mirror_had_invalid_dates() || (of_session() & ODD_DATES) != 0;
+}
+
+void ls_changed_settings_note_warning(void)
+{
+    statements.has_warned = true;
+}
+
+bool ls_changed_settings_has_warned(void)
+{
+    return statements.has_warned;
 }
 
 bool ls_changed_settings_concern_reads(void)
@@ -434,6 +469,7 @@ static void close_opened(unsigned long long query_id, const char *text, size_t l
 void ls_changed_settings_end(unsigned long long query_id, const char *text, size_t len,
                              bool has_failed)
 {
+    statements.has_warned = false;
     add_to_session(set_in(text, len, true, LS_SET_SESSION));
     const uint32_t global = has_failed ? 0 : set_in(text, len, true, LS_SET_GLOBAL);
     if ((global & ~TIME_LIMIT) != 0) {

@@ -40,6 +40,12 @@ void ls_changed_settings_note_timeout(void);
 /* Whether it may have a max_statement_time. False on a node with patches. */
 bool ls_changed_settings_may_time_out(void);
 
+/* Whether it has sent the name ALLOW_INVALID_DATES, or may have begun with that sql_mode. */
+bool ls_changed_settings_may_allow_invalid_dates(void);
+/* Its statement raises a warning; whether it has. */
+void ls_changed_settings_note_warning(void);
+bool ls_changed_settings_has_warned(void);
+
 /* On any thread, when that connection has ended or was reset. */
 void ls_changed_settings_forget(unsigned long connection_id);
 

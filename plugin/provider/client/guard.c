@@ -454,6 +454,9 @@ void lockstep_guard_text_v1(enum lockstep_text_event event, const char *text, si
         ls_changed_settings_catch_up(text, len);
         ls_audited_parser_execute(&sql);
         break;
+    case LOCKSTEP_TEXT_WARNING:
+        ls_changed_settings_note_warning();
+        break;
     }
 }
 

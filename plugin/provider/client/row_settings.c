@@ -6,7 +6,6 @@
 #include "plugin/provider/ddl/session_settings.h"
 #include "plugin/provider/mariadb/formats/rewrite.h"
 #include "plugin/provider/mariadb/hooks/failed_statement.h"
-#include "plugin/provider/mariadb/server/abi/series.h"
 #include "plugin/provider/mariadb/server/schema/frm_file.h"
 #include "plugin/provider/mariadb/server/session/formula_settings.h"
 #include "plugin/provider/mariadb/server/session/session.h"
@@ -254,22 +253,17 @@ enum ls_rc ls_row_settings_add(struct ls_trx *trx, bool creates_table)
 /* ---- date modes ---- */
 
 /* A date in a column is checked by its value. One that a formula makes of a text or a number shows
- * in no row, but NO_ZERO_DATE and NO_ZERO_IN_DATE reject it with a warning. */
+ * in no row, but NO_ZERO_DATE and NO_ZERO_IN_DATE reject it with a warning.
+ *
+ * An applier of MariaDB 10.11 mostly keeps the stored value of an event. Its origin checks all the
+ * same, because a node that is being upgraded applies the write-set with a newer series. */
 
 #define NO_CHANGE "Rolled back, and no node has changed. A generated column "
 #define IN_OTHER_MODE                                                                              \
     "and the other nodes would compute it without the sql_mode NO_ZERO_DATE, NO_ZERO_IN_DATE or "  \
     "ALLOW_INVALID_DATES. "
-
-/* MariaDB 10.11 keeps the stored value of an event, except in a versioned table or one with a key
- * USING HASH. */
-static bool is_computed_again(const struct ls_table_traits *table)
-{
-    return ls_table_has(table, LS_TRAIT_VIRTUAL_INDEX) ||
-           (ls_table_has(table, LS_TRAIT_STORED_COLUMN) &&
-            (ls_series_computes_stored_again() ||
-             ls_table_has(table, LS_TRAIT_HASH_KEY | LS_TRAIT_VERSIONED)));
-}
+#define PARSES NO_CHANGE "may take a text or a number for a date, " IN_OTHER_MODE
+#define WARNED NO_CHANGE "may have rejected a date with a warning, " IN_OTHER_MODE
 
 /* Returns it for free(); NULL without patches. */
 static char *of_session(char *name)
@@ -282,7 +276,7 @@ static char *of_session(char *name)
 static bool has_warned(void)
 {
     char *count = of_session("warning_count");
-    const bool has = count == NULL || strcmp(count, "0") != 0;
+    const bool has = count != NULL ? strcmp(count, "0") != 0 : ls_changed_settings_has_warned();
 
     free(count);
     return has;
@@ -291,24 +285,27 @@ static bool has_warned(void)
 void ls_date_modes_note(struct ls_trx_rows *rows, const struct ls_table_traits *table)
 {
     if (!ls_table_has(table, LS_TRAIT_DATED_COLUMN | LS_TRAIT_PARSING_COLUMN) ||
-        !is_computed_again(table)) {
+        !is_computed(table)) {
         return;
     }
     char *mode = of_session("sql_mode");
-    const bool allows = mode != NULL && strstr(mode, "ALLOW_INVALID_DATES") != NULL;
-    const bool rejects = mode != NULL && strstr(mode, "NO_ZERO_") != NULL;
+    const bool is_known = mode != NULL;
+    const bool allows = is_known ? strstr(mode, "ALLOW_INVALID_DATES") != NULL
+                                 : ls_changed_settings_may_allow_invalid_dates();
+    const bool rejects = !is_known || strstr(mode, "NO_ZERO_") != NULL;
 
-    rows->may_have_date_mode |= mode == NULL || allows || rejects;
+    rows->may_have_date_mode |= allows || rejects;
     free(mode);
     if (rows->unsent != NULL || !ls_table_has(table, LS_TRAIT_PARSING_COLUMN)) {
         return;
     }
     if (allows) {
-        rows->unsent = NO_CHANGE "may take a text or a number for a date, " IN_OTHER_MODE
-                                 "Take ALLOW_INVALID_DATES out of the session's sql_mode";
+        rows->unsent = is_known ? PARSES "Take ALLOW_INVALID_DATES out of the session's sql_mode"
+                                : PARSES "Write from a new connection that never has the last";
     } else if (rejects && has_warned()) {
-        rows->unsent = NO_CHANGE "may have rejected a date with a warning, " IN_OTHER_MODE
-                                 "Repeat the statement without those, or so that it has no warning";
+        rows->unsent = is_known ? WARNED "Repeat the statement without those, or so that it has no "
+                                         "warning"
+                                : WARNED "Repeat the statement so that it has no warning";
     }
 }
 
@@ -318,8 +315,7 @@ const char *ls_date_modes_refusal(const struct ls_trx_rows *rows,
     struct ls_frm frm;
 
     if (!rows->may_have_date_mode || e->deletes || !ls_table_has(table, LS_TRAIT_DATED_COLUMN) ||
-        !is_computed_again(table) ||
-        !ls_new_rows_may_have_odd_date(&e->map, &e->event, LS_SET_ALL) ||
+        !is_computed(table) || !ls_new_rows_may_have_odd_date(&e->map, &e->event, LS_SET_ALL) ||
         (ls_frm_read_named(e->schema, e->table, 0, &frm) &&
          !ls_new_rows_may_have_odd_date(&e->map, &e->event, frm.dated))) {
         return NULL;

@@ -21,7 +21,7 @@ each_write() {
 }
 rows() { run "$1" "SET wsrep_sync_wait = 15; SELECT * FROM dated; SELECT * FROM parsed"; }
 is_alike() { diff <(rows 1) <(rows 2); }
-! has_patches || parsed=parsed.s
+parsed=parsed.s
 for mode in "" TRADITIONAL NO_ZERO_DATE NO_ZERO_IN_DATE ALLOW_INVALID_DATES STRICT_ALL_TABLES,ALLOW_INVALID_DATES; do
     must run 1 "DELETE FROM dated; DELETE FROM parsed"
     for date in 0000-00-00 2026-00-01 2026-02-31 1900-02-29; do each_write "$mode" $date; done >"$LS_WORK/writes"
@@ -30,10 +30,13 @@ for mode in "" TRADITIONAL NO_ZERO_DATE NO_ZERO_IN_DATE ALLOW_INVALID_DATES STRI
     [[ $mode != *ALLOW* ]] || parsed=
     { each_write "$mode" 2000-02-29 && each_write "$mode" 2026-12-31; } >"$LS_WORK/writes"
     expect "  and valid ones are taken" client 1 t <"$LS_WORK/writes"
-    ! has_patches || parsed=parsed.s
+    parsed=parsed.s
 done
 
 expect "a zero date that no formula reads is taken" run 1 "INSERT INTO dated (id, unread) VALUES (-1, 0); SET sql_mode = TRADITIONAL; UPDATE dated SET k = id WHERE id = -1"
+must run 1 "CREATE TABLE plain (id INT PRIMARY KEY, at DATETIME, a DATE AS (DATE(at)) STORED); INSERT INTO plain (id, at) VALUES (1, NOW())"
+expect "every series refuses a row that a newer one would compute otherwise" is_refused 1 \
+    "SET sql_mode = NO_ZERO_DATE; INSERT IGNORE INTO plain (id, at) VALUES (2, 0)" "zero or invalid date"
 if has_patches; then
     expect "so is any in the default mode" run 1 "INSERT INTO dated (id, at) VALUES (-2, 0), (-3, 0), (-4, 0)"
     expect "its update in another mode is refused" is_refused 1 "SET sql_mode = NO_ZERO_DATE; UPDATE dated SET k = id WHERE id = -2" "Give the row a valid date"

@@ -54,6 +54,7 @@ enum column {
     LOGS_APPLIED,
     TMPDIR,
     TIME_LIMIT,
+    INVALID_DATES,
     COLUMNS,
 };
 
@@ -66,7 +67,8 @@ static const char settings[] =
     "@@log_bin_trust_function_creators, @@GLOBAL.wsrep_retry_autocommit, "
     "@@GLOBAL.wsrep_trx_fragment_size > 0, @@GLOBAL.completion_type = 'CHAIN', "
     "LEAST(@@max_binlog_cache_size, @@max_binlog_stmt_cache_size) < 1 << 32, "
-    "@@binlog_cache_size, @@log_slave_updates, @@tmpdir, @@GLOBAL.max_statement_time > 0";
+    "@@binlog_cache_size, @@log_slave_updates, @@tmpdir, @@GLOBAL.max_statement_time > 0, "
+    "@@GLOBAL.sql_mode LIKE '%ALLOW_INVALID_DATES%'";
 
 static const char modes[] =
     "SELECT @@wsrep_mode LIKE '%REPLICATE_MYISAM%', @@wsrep_mode LIKE '%REPLICATE_ARIA%', "
@@ -79,7 +81,8 @@ static struct {
     volatile bool has_binlog, engines_up;
     volatile char read_only, donor_rejects_queries, gtid_mode, replicates, only_reads,
         skips_replica_start;
-    volatile bool trusts_functions, streams, chains, limits_caches, logs_applied, had_time_limit;
+    volatile bool trusts_functions, streams, chains, limits_caches, logs_applied, had_time_limit,
+        had_invalid_dates;
     volatile int started;
     volatile unsigned gtid_domain, port, flush_at_commit, flush_timeout, retries;
     volatile unsigned long reject_queries, server_id, cache_in_memory;
@@ -298,6 +301,7 @@ static void take_settings(void *ctx, const struct ls_own_row *row)
     copy.chains = number_in(row, CHAINS) != 0;
     copy.limits_caches = number_in(row, LIMITS_CACHES) != 0;
     copy.had_time_limit = copy.had_time_limit || number_in(row, TIME_LIMIT) != 0;
+    copy.had_invalid_dates = copy.had_invalid_dates || number_in(row, INVALID_DATES) != 0;
     copy.cache_in_memory = number_in(row, CACHE_IN_MEMORY);
     copy.logs_applied = number_in(row, LOGS_APPLIED) != 0;
     take_texts(row->values[SST_METHOD], row->values[BINLOG_INDEX]);
@@ -457,6 +461,11 @@ bool ls_mirror_storage_is_open(void)
 bool ls_mirror_chains_commits(void)
 {
     return copy.chains;
+}
+
+bool ls_mirror_had_invalid_dates(void)
+{
+    return copy.had_invalid_dates;
 }
 
 bool ls_mirror_had_time_limit(void)

@@ -31,6 +31,7 @@ bool ls_mirror_may_have_source(void);
 bool ls_mirror_chains_commits(void);         /* completion_type is CHAIN */
 bool ls_mirror_limits_caches(void);          /* max_binlog_cache_size or its twin is below 4 GiB */
 bool ls_mirror_had_time_limit(void);         /* max_statement_time was not 0 at some time */
+bool ls_mirror_had_invalid_dates(void);      /* sql_mode has had ALLOW_INVALID_DATES */
 bool ls_mirror_streams(void);                /* wsrep_trx_fragment_size is not 0 */
 unsigned ls_mirror_autocommit_retries(void); /* wsrep_retry_autocommit */
 bool ls_mirror_trusts_functions(void);       /* log_bin_trust_function_creators */

@@ -201,11 +201,6 @@ bool ls_series_ends_versions_in_2106(unsigned of_release)
     return of_release >= 110500 && sizeof(long) == sizeof(long long);
 }
 
-bool ls_series_computes_stored_again(void)
-{
-    return ls_series_release() >= 110000;
-}
-
 bool ls_series_routines_have_path(unsigned of_release)
 {
     return of_release >= 120300;

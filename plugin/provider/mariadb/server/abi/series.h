@@ -216,8 +216,6 @@ bool ls_series_abort_locks_victim(void);
 /* Whether a current row of a system-versioned table ends in 2106 for a server of this release, as
  * from MariaDB 11.5 on, and not in 2038. */
 bool ls_series_ends_versions_in_2106(unsigned of_release);
-/* Whether an applier computes every stored generated column again, as from MariaDB 11 on. */
-bool ls_series_computes_stored_again(void);
 /* Whether mysql.proc has the column path for a server of this release, as from MariaDB 12.3 on. */
 bool ls_series_routines_have_path(unsigned of_release);
 /* Whether utf8 is utf8mb3 in every old_mode, as before MariaDB 10.6. */
