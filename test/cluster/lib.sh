@@ -221,6 +221,12 @@ refused() { sql "$2" "$3" 2>&1 | grep -q "^ERROR $1 "; }
 # has_patches: the tests were not started with PATCHES=no.
 has_patches() { [ "${LOCKSTEP_SERVER_PATCHES:-}" != no ]; }
 
+# needs_patches FEATURE: skips a test of something that only the patches give.
+needs_patches() { has_patches || test_skip "a node without patches has no $1"; }
+
+# fragments_of BYTES: the assignment that makes a session stream. Without patches, which refuses that, it changes nothing.
+fragments_of() { if has_patches; then echo "wsrep_trx_fragment_size = $1"; else echo "wsrep_trx_fragment_size = 0"; fi; }
+
 # load_start NAME NODE TABLE: inserts one row after the other until load_stop, and writes down the
 # key of each row that the server acknowledged, with LOAD_GTIDS set the place of its write-set in the
 # order behind it. The table has a primary key k VARCHAR(40). Errors are kept, too. It reconnects

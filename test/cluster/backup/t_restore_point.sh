@@ -27,7 +27,7 @@ must sql 1 "CREATE DATABASE t; CREATE TABLE t.t0 (id INT PRIMARY KEY, n INT, v T
     CREATE TABLE t.t2 LIKE t.t0; CREATE TABLE t.slow LIKE t.t0; INSERT INTO t.t0 VALUES (1, 0, '')"
 expect "an archiver does not create a missing archive" exits_with 3 on 1 archive --once
 must session_open slow 3
-must session slow "SET wsrep_trx_fragment_size=1"
+must session slow "SET $(fragments_of 1)"
 must session slow "BEGIN"
 must session slow "INSERT INTO t.slow VALUES (1, 1, 'before the backup')"
 round back_up 1

@@ -65,7 +65,7 @@ commit 1 "CREATE TABLE t.k (a VARCHAR(9) CHARSET latin1, b DATETIME(2), c BINARY
 expect "a transaction that changes rows repeatedly is undone" undoes t.k "BEGIN; UPDATE t.k SET n = n + 1 ORDER BY n DESC;
     DELETE FROM t.k WHERE n < 300; INSERT INTO t.k VALUES ('É1', '2020-01-01', 'x', 0), ('É1', '2020-01-01', 'x', 0)
     ON DUPLICATE KEY UPDATE n = n - 1; REPLACE t.k VALUES ('new', 0, '', 4000); COMMIT"
-expect "so is a streamed one with savepoints" undoes t.k "SET wsrep_trx_fragment_size=2000; BEGIN; DELETE FROM t.k WHERE n < 900;
+expect "so is a streamed one with savepoints" undoes t.k "SET $(fragments_of 2000); BEGIN; DELETE FROM t.k WHERE n < 900;
     SAVEPOINT a; UPDATE t.k SET n = -n; ROLLBACK TO a; UPDATE t.k SET n = -n WHERE n > 4900; COMMIT"
 must sql 1 "SET GLOBAL log_bin_compress=ON, log_bin_compress_min_len=10"
 expect "and a compressed one" undoes t.k "UPDATE t.k SET n = -n"

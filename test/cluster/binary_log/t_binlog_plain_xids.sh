@@ -3,6 +3,7 @@
 # shellcheck shell=bash source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
 . "$(dirname "$0")/binlog.sh"
+needs_patches "single sync"
 test_begin
 NODE_CNF="$BINLOG_CNF
 innodb-flush-log-at-trx-commit=1"

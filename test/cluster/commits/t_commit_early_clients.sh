@@ -6,6 +6,7 @@
 profile_without binlog "nothing is visible early with it"
 NODE_CNF=$'thread-handling=pool-of-threads\nthread-pool-size=1'
 without_switch # its named locks must change hands while the logs are held
+needs_patches "early commits"
 test_begin
 must early_prepare
 must cluster_start 3

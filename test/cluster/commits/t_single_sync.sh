@@ -6,6 +6,7 @@
 . "$(dirname "$0")/early.sh"
 NODE_CNF="innodb-flush-log-at-trx-commit=1
 ${MORE_CNF:-}"
+needs_patches "single sync"
 test_begin
 must hold_prepare
 must cluster_start 3

@@ -35,7 +35,7 @@ for i in 2 3; do
     must wait_until 30 old_is_gone
 done
 
-must sql 1 "SET wsrep_trx_fragment_size = 1; BEGIN; DELETE FROM t.p WHERE id = 3; DELETE FROM t.p WHERE id = 2; COMMIT"
+must sql 1 "SET $(fragments_of 1); BEGIN; DELETE FROM t.p WHERE id = 3; DELETE FROM t.p WHERE id = 2; COMMIT"
 expect "max_statement_time ends no fragment" all_see 20000 "SELECT COUNT(*) FROM t.c"
 must sql 1 "DELETE FROM t.p"
 expect "  and no other write-set" all_see 0 "SELECT COUNT(*) FROM t.c"

@@ -4,6 +4,7 @@
 # shellcheck source=test/cluster/ahead.sh
 . "$(dirname "$0")/ahead.sh"
 ignoring_ddl_errors
+needs_patches "tables that are built ahead"
 ahead_begin
 must cluster_start 3
 must ahead_table

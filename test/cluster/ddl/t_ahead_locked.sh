@@ -3,6 +3,7 @@
 . "$(dirname "$0")/lib.sh"
 # shellcheck source=test/cluster/ahead.sh
 . "$(dirname "$0")/ahead.sh"
+needs_patches "tables that are built ahead"
 ahead_begin
 must cluster_start 2
 AHEAD_ROWS=5000

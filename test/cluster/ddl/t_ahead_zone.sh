@@ -6,7 +6,7 @@ node_options "ddl.build_min_size=0"
 # shellcheck disable=SC2034 # for the library: one applier gets both statements
 THREADS=1
 test_begin
-has_patches || test_skip "it needs the patches"
+needs_patches "tables that are built ahead"
 must cluster_start 2
 must sql 1 "CREATE DATABASE t; CREATE TABLE t.m (id INT PRIMARY KEY, at TIMESTAMP); INSERT INTO t.m VALUES (1, '2020-01-01')"
 must sql 1 "SET time_zone = '+09:00'; CREATE TABLE t.a (at TIMESTAMP DEFAULT '2020-01-01');

@@ -17,7 +17,7 @@ expect_same "it is a member without weight" "3 2" "$(status 1 wsrep_cluster_size
 expect_same "wsrep_sync_wait reads the last commit" 1 "$(rows 3 t.other)"
 before=$(status 1 wsrep_last_committed)
 for statement in "INSERT INTO t.other VALUES ('b')" "BEGIN; DELETE FROM t.other; COMMIT" "SELECT NEXTVAL(t.s)" \
-    "SET wsrep_trx_fragment_size=1; BEGIN; INSERT INTO t.other VALUES ('c')" "CREATE TABLE t.new (i INT PRIMARY KEY)" \
+    "SET $(fragments_of 1); BEGIN; INSERT INTO t.other VALUES ('c')" "CREATE TABLE t.new (i INT PRIMARY KEY)" \
     "CREATE TABLE t.new (k VARCHAR(40) PRIMARY KEY) SELECT k FROM t.other" "TRUNCATE t.other" "CREATE USER someone" "DROP DATABASE t"; do
     expect "root cannot run $statement" takes_no 3 "$statement"
 done
@@ -43,7 +43,7 @@ must sql 3 "SET GLOBAL wsrep_provider_options='repl.causal_read_timeout=PT30S'; 
 
 # An open stream on a voter outlasts the replica's loss and return.
 must session_open stream 2
-expect_silent "a voter opens a stream" session stream "SET wsrep_trx_fragment_size=1; BEGIN; INSERT INTO t.other VALUES ('streamed')"
+expect_silent "a voter opens a stream" session stream "SET $(fragments_of 1); BEGIN; INSERT INTO t.other VALUES ('streamed')"
 term=$(status 1 lockstep_term)
 log_mark 3
 kill -STOP "$(node_pid 3)"

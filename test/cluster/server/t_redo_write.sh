@@ -7,6 +7,7 @@
 NODE_CNF="innodb-flush-log-at-trx-commit=3
 innodb-log-file-size=4M
 innodb-log-buffer-size=2M"
+needs_patches "workaround in the redo log"
 test_begin
 [ -n "$(sanitizer_preload)" ] || # the command starts servers without the sanitizer's runtime
     expect "only zeros follow the log's end" exits_with 0 env XDG_STATE_HOME="$LS_WORK" \

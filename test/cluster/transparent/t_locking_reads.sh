@@ -3,7 +3,7 @@
 # shellcheck source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
 test_begin
-[ "${LOCKSTEP_SERVER_PATCHES:-}" != no ] || test_skip "it needs the patches"
+needs_patches "cluster.transparent"
 must cluster_start 2
 cases() { "$LS_ROOT/test/cluster/locking_reads.py" "$1" "$(node_dir 1)/sock" "$(node_dir 2)/sock"; }
 

@@ -4,6 +4,7 @@
 # shellcheck source=test/cluster/transparent.sh
 . "$(dirname "$0")/transparent.sh"
 node_options "cluster.transparent=${TRANSPARENT:-yes}"
+needs_patches "cluster.transparent"
 test_begin
 must with_plugin
 must cluster_start 2

@@ -3,6 +3,7 @@
 # shellcheck shell=bash source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
 NODE_OPTIONS="cluster.transparent=yes"
+needs_patches "cluster.transparent"
 test_begin
 must cluster_start 3
 must node_prepare 4

@@ -5,6 +5,7 @@
 # shellcheck source=test/cluster/backup.sh
 . "$(dirname "$0")/backup.sh"
 node_options "cluster.transparent=yes"
+needs_patches "cluster.transparent"
 test_begin
 must with_plugin
 must cluster_start 1

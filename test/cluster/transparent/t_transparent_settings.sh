@@ -5,6 +5,7 @@
 NODE_CNF+="
 default-storage-engine=Aria"
 node_options "cluster.transparent=yes"
+needs_patches "cluster.transparent"
 test_begin
 must with_plugin
 must cluster_start 2
