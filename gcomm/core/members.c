@@ -423,15 +423,15 @@ static void log_data_protected(struct ls_core *c, const struct peer *p)
         return;
     }
     c->refused_group = p->epoch.group;
-    core_log(c, LS_LOGGER_ERROR,
-             "Not joining node %s: it is in another cluster (state UUID %s), and this node's data "
-             "(%s, up to seqno %lld) would be lost. To keep them, stop that cluster. To give them "
-             "up, %s",
-             LS_UUID_STR(&p->id), LS_UUID_STR(&p->epoch.group), LS_UUID_STR(&c->keep),
-             (long long)(database > c->last.seqno ? database : c->last.seqno),
-             c->me.no_data ? "stop the arbitrator, empty the arbitrator's directory and start it"
-                           : "run 'lockstepctl follow' here, or remove grastate.dat while this "
-                             "node is stopped");
+    core_log(
+        c, LS_LOGGER_ERROR,
+        "Not joining node %s: it is in another cluster (state UUID %s), and this node's data (%s, "
+        "up to seqno %lld) would be lost. To keep them, stop that cluster. To discard them, %s",
+        LS_UUID_STR(&p->id), LS_UUID_STR(&p->epoch.group), LS_UUID_STR(&c->keep),
+        (long long)(database > c->last.seqno ? database : c->last.seqno),
+        c->me.no_data ? "stop the arbitrator, empty the arbitrator's directory and start it"
+                      : "run 'lockstepctl follow' here, or remove grastate.dat while this "
+                        "node is stopped");
 }
 
 static void send_leave(struct ls_core *c, const struct ls_uuid *to)

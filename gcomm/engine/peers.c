@@ -374,9 +374,8 @@ static bool describe_rival(struct ls_engine *e, const struct ls_config *config,
     if (p != NULL && ls_uuid_equal(&p->epoch_id, &e->joining.declined)) {
         (void)snprintf(
             text, LS_WAITING_TEXT_SIZE,
-            "this arbitrator stays out, because it has commits up to seqno %lld that "
-            "the cluster lacks or cannot confirm. Read them with 'lockstepctl log --rows "
-            "--unconfirmed "
+            "this arbitrator refuses to join, because it has commits up to seqno %lld that the "
+            "cluster lacks or cannot confirm. Read them with 'lockstepctl log --rows --unconfirmed "
             "--from=%s'. To discard them, restart it with the option log.discard=%s:%lld",
             (long long)e->joining.declined_seqno, e->opt.data_dir, LS_UUID_STR(&config->group),
             (long long)e->joining.declined_seqno);

@@ -401,7 +401,8 @@ static void log_wait(struct ls_engine *e, const struct ls_restart_decision *d, c
     static const char *const reasons[] = {
         [LS_RESTART_MISSING] = "is not back, or does not know that it was a member",
         [LS_RESTART_DOUBLE] = "runs twice, or was bootstrapped separately",
-        [LS_RESTART_UNFIT] = "may be the most advanced, but its data are incomplete or in doubt",
+        [LS_RESTART_UNFIT] =
+            "may be the most advanced, but its data are incomplete or may be inconsistent",
         [LS_RESTART_CHOSEN] = "is the most advanced, but not all members have confirmed that",
     };
     struct restart *r = &e->restart;

@@ -42,7 +42,7 @@ static const struct job_row {
     {"lockstep_backup_failing", "backup", "failing", JOB_NUMBER,
      "1 if the last attempt at a backup has failed."},
     {"lockstep_backup_test_age_seconds", "backup_test", "succeeded", JOB_AGE,
-     "Time since a test restore last equalled the cluster."},
+     "Time since a test restore last matched the cluster."},
     {"lockstep_backup_test_interval_seconds", "backup_test", "every", JOB_NUMBER,
      "The planned time between test restores."},
     {"lockstep_backup_test_failing", "backup_test", "failing", JOB_NUMBER,
@@ -572,7 +572,7 @@ static void put_long_ddl(FILE *f, const struct ls_health_sample *s)
 
     if (ls_health_sample_find(s, "lockstep_long_ddl") != NULL) {
         head(f, "lockstep_long_ddl_seconds", "gauge",
-             "Time for which the running DDL statement has held all commits; 0 below 3 s.");
+             "Time for which the running DDL statement has blocked all commits; 0 below 3 s.");
         fprintf(f, "lockstep_long_ddl_seconds %.0f\n",
                 json_number_value(json_object_get(ddl, "seconds")));
     }

@@ -349,7 +349,7 @@ void ls_sql_source_ask(void *ctx, struct ls_health_sample *out)
         ok = ask_once(s, out, why, sizeof(why));
     }
     if (!ok && ask_starting(s, out)) {
-        snprintf(why, sizeof(why), "the server is starting and takes no SQL yet");
+        snprintf(why, sizeof(why), "the server is starting and accepts no SQL connections yet");
     } else if (!ok) {
         ls_health_sample_fail(out, why);
     }

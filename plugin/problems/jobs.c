@@ -100,8 +100,9 @@ static void problems_of_backup(struct ls_problems *p, const json_t *job)
         ls_problems_add(p, LS_LEVEL_WARNING, LS_PROBLEM_BACKUP,
                         json_string_value(json_array_get(lacking, i)),
                         "has no archiver, and takes no backups");
-        ls_problems_detail(p, "it cannot stand in for the other nodes. Run 'lockstepctl backup "
-                              "setup' there with their options, or with --off to leave it so");
+        ls_problems_detail(
+            p, "it cannot take over the backups if the other nodes fail. Run 'lockstepctl backup "
+               "setup' there with their options, or with --off to end this warning");
     }
     if (number(job, "refused") > 0 && ls_job_age(job, "refused") < REFUSAL_LAPSES_S) {
         ls_problems_add(p, LS_LEVEL_WARNING, LS_PROBLEM_BACKUP, NULL, "%s takes no backups",
@@ -156,7 +157,7 @@ static json_t *summary_of_backup(const json_t *job)
 static json_t *summary_of_backup_test(const json_t *job)
 {
     return number(job, "succeeded") > 0
-               ? json_sprintf("A test restore last equalled the cluster %s ago",
+               ? json_sprintf("A test restore last matched the cluster %s ago",
                               ls_job_span(ls_job_age(job, "succeeded")).text)
                : json_string("No test restore has passed yet");
 }
@@ -209,7 +210,7 @@ static void problems_of_known_differences(struct ls_problems *p, const json_t *j
     }
     if (json_object_get(job, "more") != NULL) {
         ls_problems_add(p, LS_LEVEL_ERROR, LS_PROBLEM_DIFFERENCE, NULL,
-                        "More differs between the nodes than is listed here");
+                        "The nodes have more differences than are listed here");
         ls_problems_detail(p, "run 'lockstepctl repair'");
     }
 }
@@ -356,9 +357,10 @@ static void compare_tokens(struct ls_problems *p, const json_t *job)
             ls_problems_add(p, LS_LEVEL_NOTE, LS_PROBLEM_TOKEN, NULL,
                             "%s and %s have different tokens for the health endpoint",
                             ls_problems_field(first, "node"), ls_problems_field(entry, "node"));
-            ls_problems_detail(p, "a link or a scrape with one gets no names from the other node. "
-                                  "Give the output of 'lockstepctl page' on one node to "
-                                  "'lockstepctl page --set-token' on each other");
+            ls_problems_detail(
+                p, "with one node's token, the other node's live page and metrics hide the names "
+                   "of tables and accounts. Give the output of 'lockstepctl page' on one node to "
+                   "'lockstepctl page --set-token' on every other node");
             return;
         }
         first = first != NULL ? first : entry;

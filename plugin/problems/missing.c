@@ -346,9 +346,9 @@ static void add_remembered(struct ls_problems *p, const struct ls_facts *f, cons
     }
     if (json_is_integer(json_object_get(row, "keeps_commits"))) {
         ls_problems_detail(p,
-                           "it stays out, because it has commits up to seqno %lld that the cluster "
-                           "lacks, and may have their only copy. 'lockstepctl status' on its "
-                           "machine says how to read them, and how to discard them",
+                           "it refuses to join, because it has commits up to seqno %lld that the "
+                           "cluster lacks, and may have their only copy. 'lockstepctl status' on "
+                           "its machine says how to read them, and how to discard them",
                            (long long)json_integer_value(json_object_get(row, "keeps_commits")));
         return;
     }
@@ -409,13 +409,13 @@ void ls_problems_of_outsiders(struct ls_problems *p, const struct ls_facts *f)
     for (size_t i = 0; i < json_array_size(rows); i++) {
         const json_t *row = json_array_get(rows, i);
 
-        ls_problems_add(p, LS_LEVEL_WARNING, LS_PROBLEM_OTHER_CLUSTER,
-                        ls_problems_field(row, "name"), "runs at %s, but stays out of the cluster",
-                        ls_problems_field(row, "group_address"));
+        ls_problems_add(
+            p, LS_LEVEL_WARNING, LS_PROBLEM_OTHER_CLUSTER, ls_problems_field(row, "name"),
+            "runs at %s, but has not joined the cluster", ls_problems_field(row, "group_address"));
         ls_problems_detail(p,
-                           "its files are of another cluster of this name (state UUID %s), as "
-                           "after a rebuild, so it has no vote. 'lockstepctl status' on its "
-                           "machine says how it joins. Or stop it",
+                           "its data directory belongs to another cluster of this name (state UUID "
+                           "%s), as after a rebuild, so it has no vote. 'lockstepctl status' on "
+                           "its machine says how to make it join. Otherwise stop it",
                            ls_problems_field(row, "cluster_uuid"));
     }
     json_decref(rows);

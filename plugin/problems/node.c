@@ -23,17 +23,16 @@ static void add_fence(struct ls_problems *p, const struct ls_facts *f)
 
     if (owner[0] != '\0') {
         ls_problems_add(p, LS_LEVEL_ERROR, LS_PROBLEM_FENCED, f->node,
-                        "is fenced by %s for a migration to %s", owner,
+                        "rejects queries, because %s has begun a migration to %s", owner,
                         ls_facts_is(f, "wsrep_provider_name", "Galera") ? "Lockstep" : "Galera");
-        ls_problems_detail(p, "go on with 'lockstepctl migrate switch', or call it off with "
-                              "'lockstepctl migrate unfence'");
+        ls_problems_detail(p, "continue with 'lockstepctl migrate switch', or cancel the migration "
+                              "with 'lockstepctl migrate unfence'");
     } else {
-        ls_problems_add(p, LS_LEVEL_ERROR, LS_PROBLEM_FENCED, f->node, "is fenced%s",
+        ls_problems_add(p, LS_LEVEL_ERROR, LS_PROBLEM_FENCED, f->node, "rejects all queries%s",
                         ls_facts_has_quorum(f) ? "" : ", and has no quorum");
-        ls_problems_detail(p,
-                           "it rejects queries (wsrep_reject_queries). After 'lockstepctl migrate "
-                           "fence', go on with 'migrate switch', or call it off with 'migrate "
-                           "unfence'");
+        ls_problems_detail(
+            p, "wsrep_reject_queries is set. If 'lockstepctl migrate fence' has set it, continue "
+               "with 'migrate switch', or cancel the migration with 'migrate unfence'");
     }
 }
 
@@ -86,7 +85,8 @@ static bool check_membership(struct ls_problems *p, const struct ls_facts *f)
         ls_problems_detail(p, "run 'lockstepctl restart' on it to replace its data by an SST");
     } else if (ls_facts_is_on(f, LS_STATUS_STARTING)) {
         ls_problems_add(p, ls_facts_has_quorum(f) ? LS_LEVEL_WARNING : LS_LEVEL_ERROR,
-                        LS_PROBLEM_STARTING, f->node, "is starting and takes no SQL yet");
+                        LS_PROBLEM_STARTING, f->node,
+                        "is starting and accepts no SQL connections yet");
         ls_problems_detail(
             p, "%s", first_of(f, "lockstep_transfer", ls_facts_text(f, "lockstep_waiting_for")));
     } else if (!ls_facts_has_quorum(f) && ls_facts_is_on(f, "lockstep_superseded")) {
@@ -117,9 +117,9 @@ static void check_state(struct ls_problems *p, const struct ls_facts *f, int64_t
 
     if (ls_facts_is_on(f, "lockstep_flow_control_left")) {
         ls_problems_add(p, LS_LEVEL_WARNING, LS_PROBLEM_SLOW, f->node, "applies too slowly");
-        ls_problems_detail(
-            p, "it has left flow control (fc.time_limit) and is catching up, so the cluster no "
-               "longer waits for it. If this lasts, check its disk and its lockstep_apply_wait");
+        ls_problems_detail(p, "it is catching up, and no longer triggers flow control "
+                              "(fc.time_limit), so the cluster no longer waits for it. If this "
+                              "lasts, check its disk and its lockstep_apply_wait");
     } else if (state == LS_STATE_DONOR) {
         ls_problems_add(p, LS_LEVEL_WARNING, LS_PROBLEM_DONOR, f->node, "is a donor%s",
                         transfer[0] != '\0' ? "" : ", or is desynced");

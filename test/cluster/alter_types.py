@@ -172,7 +172,7 @@ def main():
     for source in TYPES:
         create(source, len(TYPES))
         error = alter(modify(TYPES), "--method=copy", "--dry-run")[1]["error"]
-        inexact = re.search("not exact for (.*?):", error).group(1).split(", ")
+        inexact = re.search("same values as ALTER TABLE for (.*?):", error).group(1).split(", ")
         targets = [target for i, target in enumerate(TYPES) if f"c{i}" not in inexact]
         others += [(source, target) for target in TYPES if target not in targets]
         copies += len(targets)

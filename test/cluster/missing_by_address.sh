@@ -4,7 +4,7 @@
 
 report() { exits_with 0 health_get 1 /health && ctl_json "$1"; }
 
-headline_is_fence() { ctl_exits 1 2 status && [[ $(head -n 1 "$LS_WORK/ctl.out") == *": fenced by app@"* ]]; }
+headline_is_fence() { ctl_exits 1 2 status && [[ $(head -n 1 "$LS_WORK/ctl.out") == *": rejects all queries for a migration by app@"* ]]; }
 
 # check_missing_by_address REASON: why the cluster does not remember its members.
 check_missing_by_address() {
@@ -35,9 +35,9 @@ check_fence() {
     expect "and advises no recovery" eval "! ctl_said 'lockstepctl recover' >/dev/null"
     expect "in JSON too" ctl_exits 1 2 status --json
     expect "for each node" ctl_json 'j["fenced"] and [p["code"] for p in j["problems"] if p["level"] != "note"] == ["fenced"] * len(j["nodes"])'
-    expect "so does doctor" eval "ctl_exits 1 2 doctor && ctl_said 'fenced by app@'"
+    expect "so does doctor" eval "ctl_exits 1 2 doctor && ctl_said 'migration by app@'"
     expect "tls status does not take one node for all" eval "ctl_exits 1 2 tls status && ctl_said '^(node3|other nodes) '"
-    expect "and /health" eventually report 'not j["up"] and "node1 is fenced by app@" in j["problems"][0]["title"]'
+    expect "and /health" eventually report 'not j["up"] and "node1 rejects queries, because app@" in j["problems"][0]["title"]'
     must ctl_exits 0 1 migrate unfence --yes "$state"
     expect "afterwards it is healthy" eventually ctl_exits 0 2 status
     expect "also in /health" eventually report 'j["up"] and j["healthy"]'

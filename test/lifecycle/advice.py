@@ -302,7 +302,7 @@ def run_each(world, host, match):
 
 
 @rule(r"(?:(?:^|[.:] )[Rr]un|If this one replaces it,(?: stop that one, or)? run|Mount its disk, or run|"
-      r"If no copy [\w ]+, run|(?:For their own checks|To check them directly), run|call it off with) "
+      r"If no copy [\w ]+, run|(?:For their own checks|To check them directly), run|or cancel the migration with) "
       r"'lockstepctl (?!recover|repair|invite)([^']+)'")
 @rule(r"(?<!former site, and )[Tt]ake a (?:new )?(backup)")
 def run(world, host, match):

@@ -199,8 +199,8 @@ enum ls_rc ls_moment_parse(const char *text, int64_t now_s, int64_t *out, struct
     if (!valid || d.year < 1970 || (!local && !take_zone(&at, &d.offset_s)) || !is_end(&at) ||
         !ls_date_to_unix(&d, out)) {
         return ls_error_set(err, LS_E_INVAL,
-                            "'%.100s' is no time. Write it like 14:05, 2026-03-01 14:05:30+01:00 "
-                            "or 10 minutes ago",
+                            "'%.100s' is not a valid time. Write it like 14:05, 2026-03-01 "
+                            "14:05:30+01:00 or 10 minutes ago",
                             text);
     }
     return local ? resolve_local(text, *out, out, err) : LS_OK;

@@ -381,9 +381,10 @@ enum ls_ctl_exit ls_clients_await(struct ls_ctl_node *n, const struct ls_clients
     }
     left->cut = cut;
     if (cut > 0) {
-        ls_ctl_warn("Clients of the write port were never between two transactions (%" PRId64
-                    "). The proxy closes their connections, which rolls one transaction back",
-                    cut);
+        ls_ctl_warn(
+            "Some clients of the write port were always inside a transaction (%" PRId64
+            "). The proxy closes their connections, which rolls back the open transaction of each",
+            cut);
     }
     if (ls_ctl_interrupted()) {
         return ls_ctl_fail(LS_CTL_STOPPED, "Interrupted while %s is drained", n->name);

@@ -257,7 +257,8 @@ bool ls_ctl_refresh_without_sql(struct ls_ctl_node *n)
     if (ls_ctl_status_is(n, LS_STATUS_STARTING, "ON")) {
         doing = ls_ctl_status(n, "lockstep_transfer");
         doing = doing[0] != '\0' ? doing : ls_ctl_status(n, "lockstep_waiting_for");
-        snprintf(n->error, sizeof(n->error), "the server is starting and takes no SQL yet%s%s",
+        snprintf(n->error, sizeof(n->error),
+                 "the server is starting and accepts no SQL connections yet%s%s",
                  doing[0] != '\0' ? ": " : "", doing);
     }
     return true;

@@ -33,8 +33,8 @@ enum ls_restart_turn ls_restart_turn(const struct ls_ctl_node *n, char **why)
                : ls_ctl_json_is(m->row, "turn", "restarted") ? LS_TURN_USED
                                                              : LS_TURN_OURS;
         if (turn == LS_TURN_OTHERS && why != NULL) {
-            *why = ls_ctl_format("%s has the turn. If its 'lockstepctl restart' was interrupted, "
-                                 "repeat it there",
+            *why = ls_ctl_format("%s holds the cluster's restart lock. If its 'lockstepctl "
+                                 "restart' was interrupted, repeat it there",
                                  m->name);
         }
     }

@@ -146,10 +146,10 @@ static enum ls_ctl_exit undrain(struct ls_ctl_node *n, const json_t *files)
     LS_TRY(ls_drain_end(n, files));
     if (n->mysql != NULL && !ls_ctl_common.dry_run && ls_restart_turn(n, NULL) >= LS_TURN_OURS) {
         if (!ls_restart_end_turn(n)) {
-            return ls_ctl_fail(LS_CTL_FAILED, "%s still has the turn to restart: %s", n->name,
+            return ls_ctl_fail(LS_CTL_FAILED, "%s still holds the restart lock: %s", n->name,
                                n->error);
         }
-        ls_ctl_say(LS_CTL_PLAIN, "Gave back the turn of an unfinished restart.");
+        ls_ctl_say(LS_CTL_PLAIN, "Released the restart lock of an unfinished restart.");
     }
     if (ls_ctl_rejects_queries(n)) {
         ls_ctl_warn("%s stays out of rotation while wsrep_reject_queries is %s", n->name,
@@ -204,7 +204,7 @@ const struct ls_ctl_command ls_ctl_undrain_command = {
     .name = "undrain",
     .summary = "Put this node back into rotation",
     .description = "Removes the disabled file. Health checks pass again once the node is `Synced`. "
-                   "It also frees the turn of an unfinished `restart`.",
+                   "It also releases the restart lock of an unfinished `restart`.",
     .options = undrain_options,
     .flags = LS_CTL_CONNECTS | LS_CTL_CHANGES,
     .run = run_undrain,

@@ -45,7 +45,8 @@ static enum ls_rc carry_out(struct ls_ctl_node *n, const char *datadir, struct l
 static enum ls_ctl_exit check_server(struct ls_ctl_node *n)
 {
     if (ls_ctl_connect(n) && n->provider != LS_CTL_LOCKSTEP) {
-        return ls_ctl_fail(LS_CTL_REFUSED, "This server is no Lockstep node. Nothing was changed");
+        return ls_ctl_fail(LS_CTL_REFUSED,
+                           "This server is not a Lockstep node. Nothing was changed");
     }
     if (ls_ctl_login_refused(n)) {
         return ls_ctl_fail(LS_CTL_FAILED, "%s", n->error);

@@ -9,15 +9,15 @@ static struct ls_restart wanted;
 
 static const struct ls_ctl_option options[] = {
     {"timeout", "TIME",
-     "How long to wait before the restart begins. Default: as long as another node has the turn, "
-     "and 1 min while the cluster cannot spare this one.",
+     "How long to wait before the restart begins. Default: as long as another node holds the "
+     "restart lock, and 1 min while the cluster cannot spare this one.",
      .duration_us = &wanted.timeout_us},
     {"drain-timeout", "TIME",
      "How long clients get to leave, and then once more to end their transactions. Default: 30 s.",
      .duration_us = &wanted.drain_us},
     {"force", NULL,
      "Go on although the cluster cannot spare the node, or clients are in a transaction. It still "
-     "waits for its turn.",
+     "waits for the restart lock.",
      .flag = &wanted.force},
     LS_SETUP_START_OPTION,
     LS_SETUP_STOP_OPTION,
@@ -48,20 +48,20 @@ const struct ls_ctl_command ls_ctl_restart_command = {
     .name = "restart",
     .summary = "Restart this node without an outage",
     .description =
-        "Takes the cluster's turn to restart, drains the node, restarts its server, waits until it "
+        "Acquires the cluster's restart lock, drains the node, restarts its server, waits until it "
         "is `Synced` and votes, and undrains it. Run it as root on the node. Started on several "
-        "nodes at once, it restarts them in turn, and the writer last. A drained node stays "
+        "nodes at once, it restarts them one at a time, and the writer last. A drained node stays "
         "drained, and a stopped one is started.\n\n"
         "Without `--start-command`, it first tries the option files, and refuses if the server "
         "would.\n\n"
         "The cluster can spare a node that is no donor, if another is `Synced` and in rotation. "
         "While a further node is missing or not `Synced`, the rest must be a majority of all. A "
-        "replica can always be spared, and takes no turn.\n\n"
+        "replica can always be spared, and needs no lock.\n\n"
         "The connections of a proxy's write port end as in a `switchover`. Other connections are "
         "closed between two transactions after `--drain-timeout`. If a transaction outlasts it "
         "twice, the command exits with 1 and does not restart.\n\n"
-        "The turn never expires, so a node that fails to start keeps the others from restarting. "
-        "Repeat the command there, or free the turn with `undrain` or `remove`.",
+        "The restart lock never expires, so a node that fails to start keeps the other nodes from "
+        "restarting. Repeat the command there, or release the lock with `undrain` or `remove`.",
     .options = options,
     .flags = LS_CTL_CONNECTS | LS_CTL_CHANGES,
     .run = run,

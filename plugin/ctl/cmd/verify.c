@@ -71,8 +71,8 @@ const struct ls_ctl_command ls_ctl_verify_command = {
                    "busy cluster's commits are paused briefly.\n\n"
                    "The account needs `SELECT`, `SHOW VIEW`, `TRIGGER` and `EVENT`. For the pause "
                    "it needs `RELOAD`, and `DROP` on the database `lockstepctl`, which need not "
-                   "exist. With `PROCESS`, it gives way to statements that wait for a table. With "
-                   "`SUPER`, it also updates the differences that `status` shows.\n\n"
+                   "exist. With `PROCESS`, it cancels its own query when other statements wait for "
+                   "a table. With `SUPER`, it also updates the differences that `status` shows.\n\n"
                    "It exits with 1 if the nodes differ, and otherwise with 3 if a node or an "
                    "object could not be compared.",
     .options = options,

@@ -165,7 +165,8 @@ bool ls_verify_is_paused(const struct ls_verify *v, struct ls_verify_peer *p)
         return false;
     }
     if (p->seqno != v->seqno) {
-        return ls_verify_fail_node(p->reader, CR_SERVER_LOST, "it went past the barrier");
+        return ls_verify_fail_node(p->reader, CR_SERVER_LOST,
+                                   "it committed a write-set while commits were to be paused");
     }
     return in_time(v, p->reader);
 }
@@ -232,7 +233,7 @@ static enum ls_verify_alignment hold(struct barrier *b)
     }
     ls_verify_fail(v, CR_SERVER_LOST,
                    late ? "the nodes did not reach one seqno within --max-pause"
-                        : "a node went past the barrier");
+                        : "a node committed a write-set while commits were to be paused");
     return LS_VERIFY_BUSY;
 }
 
@@ -251,7 +252,8 @@ static enum ls_verify_alignment follow(struct barrier *b)
         p->misses = missed ? p->misses + 1 : 0;
     }
     if (stepped && !aligned) {
-        ls_verify_fail(v, CR_SERVER_LOST, "a replica went past the barrier");
+        ls_verify_fail(v, CR_SERVER_LOST,
+                       "a replica did not pause at the same seqno as the other nodes");
     }
     aligned = aligned && (b->then == NULL || b->then(b->ctx));
     for (size_t i = 0; i < v->count; i++) {

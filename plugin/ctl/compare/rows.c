@@ -470,7 +470,8 @@ static bool give_way(struct walk *w)
     }
     if (killed) {
         snprintf(v->error, sizeof(v->error),
-                 "other statements kept waiting for a table, and it gave way to them");
+                 "the comparison was cancelled each time, because other statements were waiting "
+                 "for a table");
     }
     ls_ctl_sleep(GIVE_WAY_US);
     v->rested_us += GIVE_WAY_US;

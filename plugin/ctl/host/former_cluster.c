@@ -147,7 +147,7 @@ bool ls_former_retire(const char *command, enum ls_ctl_exit *code)
         keep_provider_options(&p);
         show(&p, own, retired);
         if ((ls_ctl_common.dry_run || ls_setup_effect_is_node()) &&
-            !ls_ctl_confirm(code, "Give that cluster up on this machine?")) {
+            !ls_ctl_confirm(code, "Remove that cluster's settings from this machine?")) {
             return false;
         }
         rc = p.kept.size > 0 ? write_kept(&p, &err) : LS_OK;

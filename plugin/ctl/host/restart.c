@@ -107,8 +107,8 @@ static enum ls_ctl_exit finish(struct ls_ctl_node *n)
         }
     }
     return ls_ctl_fail(LS_CTL_FAILED,
-                       "%s may still have the turn, so that no other node restarts: %s. Run "
-                       "'lockstepctl undrain' when it has quorum",
+                       "%s may still hold the restart lock, which keeps other nodes from "
+                       "restarting: %s. Run 'lockstepctl undrain' when it has quorum",
                        n->name, n->error);
 }
 
@@ -153,7 +153,7 @@ static char *try_turn(struct ls_ctl_node *n, bool force, struct yielding *y, boo
         return ls_ctl_format("%s is the writer, and lets other nodes restart first", n->name);
     }
     if (!ls_restart_take_turn(n)) {
-        return ls_ctl_format("the turn cannot be taken: %s", n->error);
+        return ls_ctl_format("the restart lock cannot be acquired: %s", n->error);
     }
     enum ls_restart_turn turn = ls_restart_turn(n, &why);
     *queued = turn <= LS_TURN_OTHERS;
@@ -304,8 +304,8 @@ static enum ls_ctl_exit restart_running(struct ls_ctl_node *n, const struct ls_r
     }
     LS_TRY(r->before_stop == NULL ? try_option_files() : LS_CTL_OK);
     if (!ls_restart_takes_turns(n) && !ls_ctl_status_is(n, "lockstep_role", "replica")) {
-        ls_ctl_warn("Nodes take turns only with the status plugin. "
-                    "Run this command on one node after the other");
+        ls_ctl_warn("Without the status plugin, nothing keeps several nodes from restarting at "
+                    "once. Run this command on one node after the other");
     }
     enum ls_ctl_exit code = await_turn(n, r);
     if (ls_ctl_common.dry_run) {
@@ -333,11 +333,12 @@ static enum ls_ctl_exit restart_without_sql(struct ls_ctl_node *n, const struct 
     bool node = provider != NULL || ls_setup_options.start_command != NULL;
 
     if (!node) {
-        return ls_ctl_fail(LS_CTL_REFUSED, "This machine's server is no node. To restart an "
-                                           "arbitrator, run 'systemctl restart garb'");
+        return ls_ctl_fail(LS_CTL_REFUSED, "This machine's server is not a cluster node. To "
+                                           "restart an arbitrator, run 'systemctl restart garb'");
     }
     if (ls_ctl_common.dry_run) {
-        ls_ctl_say(LS_CTL_PLAIN, "The server takes no SQL. Would %s, and wait until it is Synced.",
+        ls_ctl_say(LS_CTL_PLAIN,
+                   "The server accepts no SQL connections. Would %s, and wait until it is Synced.",
                    r->force ? "restart it" : "start it unless it runs");
         return LS_CTL_OK;
     }
@@ -345,8 +346,8 @@ static enum ls_ctl_exit restart_without_sql(struct ls_ctl_node *n, const struct 
         return prepare(r) == LS_CTL_OK ? stop_and_start(n) : LS_CTL_FAILED;
     }
     if (ls_local_server_runs()) {
-        ls_ctl_say(LS_CTL_PLAIN, "Waiting: the server runs, but takes no SQL. It is starting or "
-                                 "stopping. To restart it all the same, add --force.");
+        ls_ctl_say(LS_CTL_PLAIN, "Waiting: the server runs, but accepts no SQL connections. It is "
+                                 "starting or stopping. To restart it all the same, add --force.");
     }
     while (ls_local_server_runs()) {
         if (!ls_ctl_sleep(POLL_US)) {

@@ -20,8 +20,8 @@ static enum ls_rc put_up(const char *dir, const char *value, struct ls_error *er
     }
     LS_TRY(ls_fence_write(dir, &next, err));
     if (next.position.seqno < 0) {
-        ls_info("%s fences this node for a migration to Galera. It will not start with Lockstep "
-                "until the fence is lifted",
+        ls_info("%s has begun a migration to Galera. This node will not start with Lockstep until "
+                "the migration is cancelled",
                 next.owner);
     }
     return LS_OK;
@@ -37,7 +37,7 @@ static enum ls_rc call_off(const char *dir, struct ls_error *err)
     }
     f.lifted = true;
     LS_TRY(f.passed ? ls_fence_write(dir, &f, err) : ls_fence_remove(dir, err));
-    ls_info("The migration to Galera is called off, and its fence is lifted");
+    ls_info("The migration to Galera is cancelled. This node can start with Lockstep again");
     return LS_OK;
 }
 
@@ -71,10 +71,10 @@ enum ls_rc ls_migration_fence_check_connect(const char *dir, struct ls_error *er
     if (rc == LS_E_NOTFOUND || f.lifted) {
         return LS_OK;
     }
-    return ls_error_set(err, LS_E_INVAL,
-                        "This node is fenced for a migration (%s%.120s), and other nodes may run "
-                        "Galera already. To go on, run 'lockstepctl migrate switch --to galera'. "
-                        "Only if no node has been started with Galera, lift the fence with "
-                        "'lockstepctl migrate switch --to lockstep'",
-                        rc == LS_OK ? "by " : "", rc == LS_OK ? f.owner : unread.text);
+    return ls_error_set(
+        err, LS_E_INVAL,
+        "This node is in the middle of a migration (%s%.120s), and other nodes may run Galera "
+        "already. To go on, run 'lockstepctl migrate switch --to galera'. Only if no node has been "
+        "started with Galera, cancel the migration with 'lockstepctl migrate switch --to lockstep'",
+        rc == LS_OK ? "by " : "", rc == LS_OK ? f.owner : unread.text);
 }

@@ -233,7 +233,7 @@ bool ls_retry_gives_up(const struct ls_retry *r)
                                                 ls_votes_voided(r->provider, r->seqno);
 
     if (gives_up) {
-        ls_info("Seqno %lld has failed for the cluster, so this node gives it up",
+        ls_info("Seqno %lld has failed cluster-wide, so this node skips it and does not retry it",
                 (long long)r->seqno);
         ls_votes_skip(r->provider, r->seqno);
         (void)drop_leftover(r->provider, r);
@@ -342,8 +342,8 @@ static void stop_applying(struct ls_provider *p, const struct ls_retry *r)
 {
     ls_cache_space_end_wait(r->seqno);
     if (r->is_marked) {
-        ls_fatal_diverge(p, "this node has stopped before it could apply a write-set, whose "
-                            "position the server has stored");
+        ls_fatal_diverge(p, "this node has stopped before it could apply a write-set, but the "
+                            "server has already recorded that seqno as applied");
         return;
     }
     if (r->statement != NULL && r->statement->run.marked) {

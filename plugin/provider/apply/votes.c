@@ -745,13 +745,14 @@ static void leave_after(struct ls_provider *p, const struct ls_failure *f, bool 
                             : "and there is no primary component to vote on it");
     } else {
         snprintf(why, sizeof(why),
-                 "%s failed on this node for a reason of its own (see above), and cannot be "
-                 "applied again: %s",
+                 "%s failed on this node for a local reason (see above), and cannot be applied "
+                 "again: %s",
                  gtid,
                  f->own.cause == LS_CAUSE_DAMAGE ? "a table is corrupt, or a setting forbids it"
                  : f->own.trace == LS_TRACE_LEFT ? "it may have taken effect in part"
-                 : !f->own.can_repeat            ? "the server cannot take its position back"
-                                                 : "waiting does not cure that error");
+                 : !f->own.can_repeat
+                     ? "the server cannot reset its stored position to before that seqno"
+                     : "the error is not known to be temporary");
     }
     ls_fatal_diverge(p, why);
 }
@@ -885,10 +886,11 @@ enum ls_failure_step ls_votes_settle(struct ls_provider *p, const struct ls_fail
         leave_after(p, f, has_result);
     } else {
         ls_info("%s: %s", gtid_of(p, f->seqno, gtid),
-                !has_result ? "no vote is possible without a primary component, so it stays open"
+                !has_result
+                    ? "no vote is possible without a primary component, so its outcome is undecided"
                 : f->own.cause == LS_CAUSE_DATA
                     ? "a majority has the same error, so no node applies it"
-                    : "it has failed for the cluster too, so no node applies it");
+                    : "it has failed cluster-wide, so no node applies it");
     }
     return step;
 }

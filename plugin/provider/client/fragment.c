@@ -178,7 +178,7 @@ static bool keeps_sent_rows(struct ls_trx *trx, uint64_t *size)
         *size < trx->sent_size) {
         trx->taken_back = true;
         ls_info("The stream of transaction %llu is rolled back: a failed statement or ROLLBACK TO "
-                "SAVEPOINT has taken back rows that were already sent",
+                "SAVEPOINT has undone rows that were already replicated",
                 (unsigned long long)trx->id);
     }
     return !trx->taken_back;

@@ -301,11 +301,13 @@ void ls_date_modes_note(struct ls_trx_rows *rows, const struct ls_table_traits *
     }
     if (allows) {
         rows->unsent = is_known ? PARSES "Take ALLOW_INVALID_DATES out of the session's sql_mode"
-                                : PARSES "Write from a new connection that never has the last";
+                                : PARSES
+                           "Write from a new connection that never sets ALLOW_INVALID_DATES";
     } else if (rejects && has_warned()) {
-        rows->unsent = is_known ? WARNED "Repeat the statement without those, or so that it has no "
-                                         "warning"
-                                : WARNED "Repeat the statement so that it has no warning";
+        rows->unsent =
+            is_known ? WARNED
+                "Repeat the statement without those modes, or so that it raises no warning"
+                     : WARNED "Repeat the statement so that it raises no warning";
     }
 }
 
@@ -322,7 +324,7 @@ const char *ls_date_modes_refusal(const struct ls_trx_rows *rows,
     }
     return ls_variables_can_show() ? NO_CHANGE
                "reads a zero or invalid date, " IN_OTHER_MODE
-               "Give the row a valid date or NULL, or repeat the statement without those"
+               "Give the row a valid date or NULL, or repeat the statement without those modes"
                                    : NO_CHANGE
                "reads a zero or invalid date, and without patches (server.patches) this "
                "node cannot see the session's sql_mode. Give the row a valid date or NULL";

@@ -420,10 +420,9 @@ static const char *find_unseen_difference(const struct reading *r)
     for (const struct ls_named_table *t = w->tables; w->has_cascades && t != NULL; t = t->next) {
         if (t->has_rows && (t->traits.links.reached & LS_TRAIT_VERSIONED) != 0 &&
             !ls_session_microseconds(&microseconds)) {
-            return "Rolled back, and no node has changed. Without patches (server.patches), each "
-                   "node would date a cascade into a system-versioned table differently. Change "
-                   "its "
-                   "rows first, and then their parent";
+            return "Rolled back, and no node has changed. Without patches (server.patches), a "
+                   "foreign key cascade into a system-versioned table would get a different "
+                   "timestamp on each node. Change the child rows first, and then their parent";
         }
     }
     return NULL;

@@ -75,14 +75,13 @@ static struct ls_ddl_turn turn_of(struct ls_provider *p, const struct ls_ddl_run
 static void log_decision(long long seqno, enum ls_ddl_next next, const struct ls_ddl_turn *turn)
 {
     if (next == LS_NEXT_SKIP) {
-        ls_info("Skipping the DDL statement with seqno %lld: its origin has refused it, has put it "
-                "off, or has not "
-                "answered in time",
+        ls_info("Skipping the DDL statement with seqno %lld: the node that sent it has refused it, "
+                "has postponed it, or has not answered in time",
                 seqno);
     } else if (next == LS_NEXT_ABANDON) {
-        ls_warn("The interrupted DDL statement with seqno %lld is abandoned: it had run for long, "
-                "and no client has seen it succeed. Its table is as it was before. To change a "
-                "large table while writes go on, use lockstepctl alter",
+        ls_warn("The interrupted DDL statement with seqno %lld is abandoned: it had been running "
+                "for a long time, and no client has seen it succeed. Its table is as it was "
+                "before. To change a large table while writes go on, use lockstepctl alter",
                 seqno);
     } else if (next == LS_NEXT_EXECUTE && turn->again) {
         ls_info("Executing the interrupted DDL statement with seqno %lld again", seqno);
@@ -126,8 +125,9 @@ static bool check_premise(struct ls_provider *p, const struct ls_ddl_run *r)
         return true;
     }
     snprintf(why, sizeof(why),
-             "the ALTER TABLE with seqno %lld would give other rows here, because this node holds "
-             "its table in another order or with other rows than the nodes that compared it",
+             "the ALTER TABLE with seqno %lld would give a different result here, because this "
+             "node's copy of the table has different rows, or a different row order, than on the "
+             "nodes that checked it",
              (long long)r->seqno);
     ls_fatal_diverge(p, why);
     return false;

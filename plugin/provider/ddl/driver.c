@@ -134,14 +134,12 @@ static void act(struct ls_provider *p, int64_t seqno, bool abandoned,
         ls_node_drop_engine(p);
     }
     if (a->leaves) {
-        snprintf(
-            why, sizeof(why),
-            abandoned
-                ? "the cluster has abandoned the DDL statement with seqno %lld after an outage, "
-                  "and only a copy of its data can go on"
-                : "the DDL statement with seqno %lld has ended otherwise on this node than the "
-                  "cluster has decided",
-            (long long)seqno);
+        snprintf(why, sizeof(why),
+                 abandoned ? "the cluster has abandoned the DDL statement with seqno %lld after an "
+                             "outage, and this node can continue only after an SST"
+                           : "the DDL statement with seqno %lld had a different outcome on this "
+                             "node than in the cluster",
+                 (long long)seqno);
         ls_fatal_overruled(p, why);
     }
     if (a->releases) {
@@ -436,9 +434,9 @@ static enum ls_ddl_next pass_over_failure(struct ls_provider *p, const struct ls
     ls_info("The statement with seqno %lld has failed on this node with error %u. The node stays "
             "in the cluster, because %s",
             (long long)r->seqno, error,
-            r->drops_database ? "only other files than tables remain. Move them out of the "
+            r->drops_database ? "only files that are not tables remain. Move them out of the "
                                 "database's directory, and repeat DROP DATABASE IF EXISTS"
-                              : "it changes no replicated definition and no such row");
+                              : "the statement changes no replicated definition or row");
     if (r->drops_database) {
         ls_streams_statement_succeeded(&p->streams, r->seqno);
     }

@@ -91,7 +91,7 @@ void ls_ddl_mark_doubt(struct ls_provider *p)
     ls_mutex_unlock(&p->lock);
     struct ls_error err = {};
     ls_unrecorded_await_state(p, ls_saved_state_mark_ddl(p->data.saved, &none, &err),
-                              "that this node's tables are in doubt", &err);
+                              "that this node's tables may be inconsistent", &err);
 }
 
 int64_t ls_ddl_mark_interrupted(struct ls_provider *p)

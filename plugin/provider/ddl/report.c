@@ -487,7 +487,7 @@ void ls_outcome_recovered(struct ls_provider *p, const struct ls_item *item, int
     ls_mutex_unlock(&p->lock);
     if (!ls_outcomes_survives_recovery(&w)) {
         ls_fatal_diverge(p, "the cluster has recovered from interrupted DDL without this node, "
-                            "which cannot prove that the statement has ended alike here");
+                            "which cannot prove that the statement had the same outcome here");
     } else if (announces) {
         ls_ddl_mark_settle(p);
     }

@@ -183,13 +183,15 @@ void ls_admission_confirm(const struct ls_innodb *innodb)
     }
     ls_gaps_add_lines(&found, gaps.lines);
     if (ls_self_check_keep(checked, &found, &err) == LS_OK) {
-        ls_logger_write(LS_LOGGER_FATAL, "The server aborts before it serves, and its data are "
-                                         "intact. Start it again: it then runs without them");
-    } else {
         ls_logger_write(LS_LOGGER_FATAL,
-                        "The server aborts before it serves, and its data are intact. Start it "
-                        "with server.patches=no, because it cannot note that result: %s",
-                        err.text);
+                        "The server aborts before it accepts clients, and its data are intact. "
+                        "Start it again: it then runs without those patches");
+    } else {
+        ls_logger_write(
+            LS_LOGGER_FATAL,
+            "The server aborts before it accepts clients, and its data are intact. Start it with "
+            "server.patches=no, because it cannot save the result of this check: %s",
+            err.text);
     }
     ls_process_abort();
 }

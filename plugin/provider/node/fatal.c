@@ -245,11 +245,11 @@ void ls_fatal_abort(struct ls_provider *p, const char *why)
 void ls_fatal_unrecorded(const char *what, const struct ls_error *err)
 {
     ls_exit_position_forget();
-    ls_logger_write(
-        LS_LOGGER_FATAL,
-        "Cannot record %s: %s. The server aborts, because a later start would be misled. "
-        "Free disk space, check the permissions of the data directory, and start the server again",
-        what, err->text);
+    ls_logger_write(LS_LOGGER_FATAL,
+                    "Cannot record %s: %s. The server aborts, because its next start would rely on "
+                    "outdated state. Free disk space, check the permissions of the data directory, "
+                    "and start the server again",
+                    what, err->text);
     ls_process_abort();
 }
 

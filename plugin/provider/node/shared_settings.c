@@ -209,7 +209,7 @@ static bool take_back(struct round *r, const char *name)
     }
     const unsigned error = ls_globals_set(&r->session, name, value, &err);
     if (error == 0) {
-        ls_info("The cluster's setting %s was taken back. It is %s again", name, value);
+        ls_info("The cluster's setting %s was reset. It is %s again", name, value);
         json_object_set_new(own, name, json_string(value));
         json_object_del(started_with, name);
     } else if (!ls_local_sql_has_met_lock(error)) {
@@ -245,8 +245,8 @@ static json_t *take_new(struct round *r, const char *name, const json_t *row, js
         is_final = take_back(r, name);
     }
     if (!ok && is_final) {
-        ls_warn("Cannot take the cluster's setting %.64s: %s. This node goes on without it. Give "
-                "'lockstepctl set' another value, or take it back with --reset",
+        ls_warn("Cannot apply the cluster's setting %.64s: %s. This node continues without it. "
+                "Give 'lockstepctl set' another value, or remove the setting with --reset",
                 name, err.text);
     }
     r->is_unfinished = r->is_unfinished || !is_final;

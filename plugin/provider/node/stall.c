@@ -83,16 +83,17 @@ static void report_begin(struct ls_provider *p, const struct ls_long_ddl *d, uns
     char what[WHAT_SIZE], advice[sizeof(LS_LONG_DDL_ADVICE) + 96] = LS_LONG_DDL_ADVICE;
 
     if (holder != 0) {
-        snprintf(advice, sizeof(advice),
-                 "It waits for a lock of connection %lu on this node. End that lock, or KILL %lu",
-                 holder, holder);
+        snprintf(
+            advice, sizeof(advice),
+            "It waits for a lock of connection %lu on this node. Release that lock, or KILL %lu",
+            holder, holder);
     }
     ls_info("Long DDL: %s has been running for %d s. Commits to all tables wait until it "
             "ends%s%s. %s",
             describe_ddl(d, what), (int)(LONG_DDL_US / 1000000),
             d->reason[0] != '\0' ? ", because " : "", d->reason, advice);
-    ls_timeline_add(&p->timeline, "ddl", LS_TIMELINE_WARNING, "%s is holding all commits. %s", what,
-                    advice);
+    ls_timeline_add(&p->timeline, "ddl", LS_TIMELINE_WARNING, "%s is blocking all commits. %s",
+                    what, advice);
 }
 
 static void report_end(struct ls_provider *p, const struct ls_long_ddl *d)
@@ -100,10 +101,10 @@ static void report_end(struct ls_provider *p, const struct ls_long_ddl *d)
     double seconds = (double)(ls_clock_us() - d->since_us) / 1e6;
     char what[WHAT_SIZE];
 
-    ls_info("Long DDL: %s held all commits for %.1f s. " LS_LONG_DDL_ADVICE, describe_ddl(d, what),
-            seconds);
-    ls_timeline_add(&p->timeline, "ddl", LS_TIMELINE_INFO, "%s held all commits for %.1f s", what,
-                    seconds);
+    ls_info("Long DDL: %s blocked all commits for %.1f s. " LS_LONG_DDL_ADVICE,
+            describe_ddl(d, what), seconds);
+    ls_timeline_add(&p->timeline, "ddl", LS_TIMELINE_INFO, "%s blocked all commits for %.1f s",
+                    what, seconds);
 }
 
 /* Reports the beginning and the end of a long DDL statement. Call it with each sample of stall.h:
@@ -178,7 +179,7 @@ static void describe(const struct wait *s, const char *summary, char out[LS_APPL
 static const char *advice(const struct wait *s)
 {
     if (s->head.locked) {
-        return "End that lock (UNLOCK TABLES), or KILL its connection";
+        return "Release that lock (UNLOCK TABLES), or KILL its connection";
     }
     if (s->error[0] != '\0') {
         return "Remove the cause of that error, and the node goes on by itself";

@@ -30,6 +30,6 @@ uint32_t ls_stall_count_big(struct ls_provider *p, int64_t after, int64_t upto);
 /* Reports a TOI statement that has run for some seconds. All later commits wait for it, on every
  * node. Only its keywords and its table are shown: its text may hold a password. */
 
-#define LS_LONG_DDL_ADVICE "For a large table that is not built ahead, try lockstepctl alter"
+#define LS_LONG_DDL_ADVICE "To change a large table without blocking commits, try lockstepctl alter"
 
 #endif

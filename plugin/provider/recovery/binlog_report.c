@@ -138,8 +138,8 @@ static void save(enum mode next, int64_t position)
                  : ls_recovery_mark_clear(state.dir, LS_MARK_BINLOG_UNSYNCED, &err);
     }
     if (rc != LS_OK) {
-        ls_warn("Cannot record how far the binary log is on disk: %s. A power cut can take its end "
-                "unnoticed. Check the disk, or set sync_binlog=1",
+        ls_warn("Cannot record how far the binary log is on disk: %s. A power cut could truncate "
+                "it unnoticed. Check the disk, or set sync_binlog=1",
                 err.text);
     }
     atomic_store(&mode, next);

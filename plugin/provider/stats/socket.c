@@ -335,7 +335,7 @@ void ls_status_socket_start(void)
     }
     if (!s->started) {
         ls_info("There is no status socket: %s. lockstepctl and lockstep-health cannot show this "
-                "node until it takes SQL",
+                "node until it accepts SQL connections",
                 err.text);
         return;
     }

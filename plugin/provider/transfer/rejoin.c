@@ -175,7 +175,7 @@ static const char *keep_files(struct ls_provider *p, struct rejoin *r, struct ls
     uint64_t free_bytes = 0;
 
     if (!uses_mariabackup()) {
-        return "only mariabackup leaves a way back to the present data";
+        return "only mariabackup can keep the present data until the SST has succeeded";
     }
     char *options = ls_script_options_of_server();
     bool fits = options != NULL && ls_kept_fits_options(options);
@@ -190,7 +190,7 @@ static const char *keep_files(struct ls_provider *p, struct rejoin *r, struct ls
     }
     (void)ls_file_free_bytes(dirs.data, &free_bytes, NULL);
     if (free_bytes < estimate(p, r).disk_bytes) {
-        return "the disk has no space for both";
+        return "the disk has no space for both the present data and the donor's copy";
     }
     p->transfer->linked = ls_kept_make(&dirs, &p->transfer->kept_lock_fd, err) == LS_OK;
     return p->transfer->linked ? NULL : err->text;

@@ -140,7 +140,7 @@ void ls_requests_take_failure(struct ls_provider *p, uint64_t index,
         const char *refusal = ls_outside_tables_refusal(s->seqno);
         if (refusal != NULL) {
             snprintf(w->failure, sizeof(w->failure),
-                     "The donor %s refuses, and logs the tables that are the cause. %s", donor,
+                     "The donor %s refuses the SST; its error log names the tables. %s", donor,
                      refusal);
         } else {
             snprintf(w->failure, sizeof(w->failure),

@@ -40,7 +40,7 @@ kill $watcher
 expect_same "/writer has not moved" 200 "$(grep . "$LS_WORK/codes" | sort -u)"
 expect "and nothing more is due" eval "runs 0 $other && ctl_json 'j == {}'"
 expect "status on the writer shows the backup" eventually status_says 0 "The last backup ended [0-9]+ s ago"
-expect "the test" ctl_said "A test restore last equalled the cluster"
+expect "the test" ctl_said "A test restore last matched the cluster"
 expect "the archive" ctl_said "The archive is at most [0-9] s behind"
 expect "and the undo window" ctl_said "Undo reaches back"
 has_metric() { [ -n "$(metric "$1")" ]; }

@@ -57,7 +57,7 @@ for columns in "ts TIMESTAMP, g DATE AS (DATE(ts)) STORED" "ts TIMESTAMP, v DATE
     commit 1 "CREATE TABLE $zoned (id INT PRIMARY KEY, $columns); SET time_zone = '+09:00';
         INSERT INTO $zoned (id, ts) VALUES (1, '2024-01-01 01:00')"
     commit 1 "DELETE FROM $zoned"
-    expect "a value from an unknown time zone is refused: $columns" refuses "$zoned" "writer's time zone" "$seqno"
+    expect "a value from an unknown time zone is refused: $columns" refuses "$zoned" "time zone of the client" "$seqno"
 done
 
 commit 1 "CREATE TABLE t.k (a VARCHAR(9) CHARSET latin1, b DATETIME(2), c BINARY(3), n INT, PRIMARY KEY (a, b, c), UNIQUE (n));

@@ -17,7 +17,7 @@ copying() { ctl_exits 1 2 status --json && ctl_json 'any(n.get("transfer", {}).g
 expect "status on the joiner has its progress" wait_until 60 eval "copying >/dev/null"
 expect "and the donor" ctl_json 'j["quorum"] and [(n["name"], n["state"]) for n in j["nodes"] if n["sql"]] == [("node1", "Donor/Desynced")] and len(j["nodes"]) == 2'
 expect "so has the screen" ctl_exits 1 2 status
-expect "in words" ctl_said "^warning +o'h.*takes no SQL yet: SST from node1: "
+expect "in words" ctl_said "^warning +o'h.*accepts no SQL connections yet: SST from node1: "
 expect "and its state" ctl_said "^o'h.* learner +Joining +- "
 expect "as valid UTF-8" iconv -f UTF-8 -t UTF-8 -o /dev/null "$LS_WORK/ctl.out"
 expect "without the escape character" eval "! grep -q $'\xc2\x9b' '$LS_WORK/ctl.out'"

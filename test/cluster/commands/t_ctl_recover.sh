@@ -72,7 +72,7 @@ expect "and leaves no mark" cmp "$(state 2)" "$LS_WORK/grastate"
 
 node_launch 2
 must health_start 2
-waits() { ! on 2 status --json >"$LS_WORK/ctl.out" 2>"$LS_WORK/ctl.err" && grep -q 'takes no SQL yet.*node1' "$LS_WORK/ctl.out"; }
+waits() { ! on 2 status --json >"$LS_WORK/ctl.out" 2>"$LS_WORK/ctl.err" && grep -q 'accepts no SQL connections yet.*node1' "$LS_WORK/ctl.out"; }
 expect "status shows what a starting server waits for" wait_until 60 waits
 expect "as an error of that node" ctl_json 'not j["quorum"] and j["problems"][0]["node"] == "node2"'
 health_get 2 /health >"$LS_WORK/ctl.out"

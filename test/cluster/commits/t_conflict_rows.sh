@@ -148,7 +148,7 @@ session other "UNLOCK TABLES"
 expect_silent "it succeeds" session_answer winner
 for i in 1 2; do
     expect_health "node$i has its end in the events" "$i" \
-        "last['long_ddl'] is None and $(has ddl '^ALTER TABLE on t.c .* held all commits for' "last['events']")"
+        "last['long_ddl'] is None and $(has ddl '^ALTER TABLE on t.c .* blocked all commits for' "last['events']")"
     expect "and its log names the command" log_says "$i" 'Long DDL: ALTER TABLE on t.c .*lockstepctl alter'
     expect "but not the statement's text" eval "! log_says $i 'Long DDL.*hunter2'"
 done

@@ -65,7 +65,7 @@ for i in 1 2; do must alone $i "UPDATE t.r SET v = 2"; done
 # It gets OK only if its answer comes before the vote.
 answer=$(sql 3 "SET GLOBAL wsrep_ignore_apply_errors = 0; ALTER TABLE t.r ADD CHECK (id < 3 OR v > 2)" 2>&1 && echo OK)
 say "    $answer"
-expect "DDL that succeeds only on its origin" grep -qE '^OK$|^ERROR 1180 .*voted (it|this commit) down' <<<"$answer"
+expect "DDL that succeeds only on its origin" grep -qE '^OK$|^ERROR 1180 .*discarded (it|this commit) in an inconsistency vote' <<<"$answer"
 must renew
 expect "only that is reported" eventually reports 1 1 2
 expect_same "by its statement" "ALTER TABLE t.r" "$(listed 1 what)"

@@ -62,7 +62,7 @@ expect "nor does the name of their database cover them" repairs 4 t
 expect "the advised command" follows 0 "is right, and run" --from node3
 expect_same "... copies the table that is not replicated" "1 1 1" "$(count aria)"
 expect "the repair that the scrub advises" repairs 0
-expect "... claims no more than it has compared" ctl_said '^Verified: the nodes are equal in what was not left out'
+expect "... claims no more than it has compared" ctl_said '^Verified: the nodes are equal, apart from what was left out'
 mapfile -t many < <(seq -f '--exclude=t.one_of_many_tables_%g' 40)
 must ctl_exits 1 1 scrub --once --duty 100 "${many[@]}" --max-pause=30s
 expect "if the scrub cannot post all that it excludes, tables must be named" repairs 4 --from node3

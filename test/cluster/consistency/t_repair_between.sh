@@ -57,7 +57,7 @@ clients_stop 3
 must alone 3 "UPDATE t.parent SET v = 1"
 for i in 1 3; do must clients_start "$i" "INSERT INTO t.child (p) VALUES (1)"; done
 if ! repairs 0 t.parent >/dev/null; then
-    expect "if other nodes write it too, the node to relieve is named" ctl_said "node3: .* move those to another node"
+    expect "if other nodes write it too, the node to relieve is named" ctl_said "node3: .* move the clients to another node"
     clients_stop 3
     must clients_start 2 "INSERT INTO t.child (p) VALUES (1)"
     expect "with its clients on another node, it is repaired" repairs 0 t.parent

@@ -21,7 +21,7 @@ must alone 3 "UPDATE t.held SET s = 'bad'"
 must session_open open 3
 must is_silent session open "SET binlog_row_image=MINIMAL; BEGIN; UPDATE t.held SET n = 1"
 expect "a repair gives way to an open transaction" repairs 1 t.held
-expect "... and says so" ctl_said 'A transaction holds the rows'
+expect "... and says so" ctl_said 'A transaction has locked the rows'
 expect "... and saves no row that it has not changed" test ! -e "$LS_WORK/saved.sql"
 expect_silent "that transaction commits" session open COMMIT
 expect "the repetition succeeds" repairs 0 t.held

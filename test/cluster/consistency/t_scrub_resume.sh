@@ -64,7 +64,7 @@ must sql 1 "CREATE DATABASE many; $(seq -f 'CREATE TABLE many.t%g (id INT PRIMAR
 must tables_equal "1 2" many.t30
 must alone 2 "$(seq -f 'INSERT INTO many.t%g VALUES (1);' 30)"
 expect "more differences than fit into the status" once 1
-expect "... are known as more" status_has "0 < len(d) < 30 and 'More differs' in str(j['problems'])"
+expect "... are known as more" status_has "0 < len(d) < 30 and 'have more differences' in str(j['problems'])"
 expect "repair takes all" repairs 0 --from node1
 expect "... and the cluster is healthy" status_has "j['healthy']"
 

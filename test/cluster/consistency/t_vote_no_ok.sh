@@ -27,7 +27,7 @@ is_refused() {
     must wait_until 30 log_adds 1 "the result: error"
     session_close holder
     wait "$writer"
-    expect "$1 gets an error" grep -q "^ERROR 1180 .*voted it down" "$LS_WORK/answer"
+    expect "$1 gets an error" grep -q "^ERROR 1180 .*discarded it in an inconsistency vote" "$LS_WORK/answer"
     expect "  and its node leaves" wait_until 20 is_out
     must node_stop 1
     must node_start 1

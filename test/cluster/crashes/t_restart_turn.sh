@@ -56,7 +56,7 @@ touch "$(node_dir 1)/broken"
 expect "is reported" restart_exits 3 1
 expect "the node keeps the turn" eventually has_turn 2 node1
 expect "so the next one waits, also with --force" restart_exits 4 2 --timeout=1 --force
-expect "and names it" ctl_said "node1 has the turn"
+expect "and names it" ctl_said "node1 holds the cluster's restart lock"
 rm "$(node_dir 1)/broken"
 expect "the repeated command finishes" restart_exits 0 1
 expect "the drain has ended" test ! -e "$LS_WORK/disabled1"

@@ -61,7 +61,7 @@ kill -CONT "$(node_pid 1)"
 wait "$statement"
 if [[ $left != *w ]]; then # else it had said "execute" before the pause
     expect "an origin that was removed meanwhile ends" ends_within 60 1
-    expect "  and says why" log_says 1 "has ended otherwise on this node"
+    expect "  and says why" log_says 1 "had a different outcome on this node"
     : >"$(node_log 1)" # the abort is no crash
     : >"$(node_dir 1)/output"
     node_launch 1

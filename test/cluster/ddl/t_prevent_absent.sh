@@ -30,7 +30,7 @@ must node_stop 2
 must run 1 "DROP TABLE own; ALTER TABLE words ADD id SERIAL"
 seqno=$(status 1 wsrep_last_committed)
 node_launch 2
-expect "a node with another order leaves" wait_until 90 log_says 2 "ALTER TABLE with seqno $seqno would give other rows here"
+expect "a node with another order leaves" wait_until 90 log_says 2 "ALTER TABLE with seqno $seqno would give a different result here"
 must wait_until 60 cluster_has_size 1 1
 node_kill 2
 must node_start 2

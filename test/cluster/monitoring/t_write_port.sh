@@ -106,7 +106,7 @@ proxied_client 3306 --delimiter=// -e "$(yes "DO SLEEP(0.5);" | head -n 100)" >/
 restless=$!
 sleep 1
 expect "it fails if a client is never idle" ctl_exits 1 2 drain --timeout=60s
-expect "and says so" ctl_said "never between two transactions"
+expect "and says so" ctl_said "always inside a transaction"
 wait $restless
 must ctl_exits 0 2 undrain
 

@@ -20,7 +20,7 @@ must eventually find_writer
 must sets_up 0 "$writer" "file://$LS_WORK/archive" --archive-key-file "$LS_WORK/secrets/key"
 for i in $((3 - writer)) 3; do must cp "$(node_dir "$writer")/conf.d/backup.cnf" "$(node_dir $i)/conf.d/"; done
 archiver_start 1
-expect "a voter that is not the writer leaves the backup" eval "runs $((3 - writer)) && ctl_said 'left to a replica'"
+expect "a voter that is not the writer leaves the backup" eval "runs $((3 - writer)) && ctl_said 'waits for a replica to run it'"
 expect "the replica takes it, and a restore equals the replica" eval "runs 3 --json &&
     ctl_json \"j['backup']['bytes'] > 0 and j['test']['passed']\""
 load_stop hot

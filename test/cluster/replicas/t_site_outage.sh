@@ -62,7 +62,7 @@ for i in 1 2; do
 done
 for i in 1 2; do must discard_and_join $i; done
 expect "the first site is the standby" roles_become "3 4" "1 2"
-expect "its arbitrator keeps those commits too" wait_until 60 log_says 5 "this arbitrator stays out"
+expect "its arbitrator keeps those commits too" wait_until 60 log_says 5 "this arbitrator refuses to join"
 must node_stop 5
 ARBITRATOR_OPTIONS=$(grep -o 'log.discard=[0-9a-f:-]*' "$(node_log 5)" | tail -n 1) must arbitrator_launch 5
 expect "with its arbitrator" wait_until 60 arbitrator_is_standby

@@ -48,7 +48,7 @@ must half_switch 4 default
 must wait_until 30 not_primary 4
 for i in $ALL; do expect "node$i takes no write" takes_no_write "$i"; done
 expect "the command cannot go on" ctl_exits 4 4 switchover --site default --yes --timeout 1
-expect "and says what it waits for" ctl_said "A switchover to site default is half made"
+expect "and says what it waits for" ctl_said "A switchover to site default is incomplete"
 must spaces_join
 finishes 1 default "1 2 3" "4 5 6"
 

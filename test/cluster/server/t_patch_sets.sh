@@ -65,7 +65,7 @@ must server_with shift thd_kill_timeout
 log_mark 1
 node_launch 1 --wsrep-new-cluster "${lines[@]}"
 if [[ $("$stock" --version) = *+deb1[23]u* ]]; then
-    expect "a known build whose hook does not fit serves no client" wait_until 60 log_adds 1 "aborts before it serves"
+    expect "a known build whose hook does not fit serves no client" wait_until 60 log_adds 1 "aborts before it accepts clients"
     must wait_until 30 node_is_dead 1
     must sed -i 's/safe_to_bootstrap: 0/safe_to_bootstrap: 1/' "$(node_dir 1)/data/grastate.dat"
     node_launch 1 --wsrep-new-cluster "${lines[@]}"

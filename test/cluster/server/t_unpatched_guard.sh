@@ -97,7 +97,7 @@ expect "an account cannot change one node alone" everywhere 0 "SELECT COUNT(n) F
 must run 1 "CREATE TABLE parent (id INT PRIMARY KEY); INSERT INTO parent VALUES (1), (2);
     CREATE TABLE child (id INT PRIMARY KEY, p INT, FOREIGN KEY (p) REFERENCES parent (id) ON UPDATE CASCADE) WITH SYSTEM VERSIONING;
     INSERT INTO child VALUES (1, 1)"
-expect "a cascade into a versioned table is refused" is_refused 1 "UPDATE parent SET id = 3 WHERE id = 1" "Change its rows first"
+expect "a cascade into a versioned table is refused" is_refused 1 "UPDATE parent SET id = 3 WHERE id = 1" "Change the child rows first"
 expect "and the advice works" run 1 "UPDATE child SET p = 2; UPDATE parent SET id = 3 WHERE id = 1"
 expect "with equal versions" is_equal child
 

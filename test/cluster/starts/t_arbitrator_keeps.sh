@@ -23,8 +23,8 @@ bootstrap_second() {
     log_mark 3
     must arbitrator_launch 3
 }
-stays_out() { log_adds 3 "this arbitrator stays out" || arbitrator_counts 3 2; }
-status_says() { exits_with 1 ctl "$@" && ctl_said "stays out, because it has commits up to seqno $last that the cluster lacks"; }
+stays_out() { log_adds 3 "this arbitrator refuses to join" || arbitrator_counts 3 2; }
+status_says() { exits_with 1 ctl "$@" && ctl_said "refuses to join, because it has commits up to seqno $last that the cluster lacks"; }
 
 must write 1 common 2
 must tables_equal "1 2" t.k
@@ -46,7 +46,7 @@ must node_stop 3
 log_mark 3
 must arbitrator_launch 3
 must wait_until 60 stays_out
-expect "it stays out after a restart" log_adds 3 "this arbitrator stays out"
+expect "it stays out after a restart" log_adds 3 "this arbitrator refuses to join"
 
 read -ra advice <<<"$(sed -n "s/.*Read them with 'lockstepctl \([^']*\)'.*/\1/p" "$(node_log 3)" | tail -n 1)"
 must ctl_exits 0 2 "${advice[@]}"

@@ -17,7 +17,7 @@ must node_start 1 --wsrep-new-cluster
 must node_start 2
 expect "the new cluster is healthy" eventually ctl_exits 0 1 status
 must arbitrator_launch 3
-reports() { ctl_exits 1 "$1" status && ctl_said "runs at .*, but stays out of the cluster"; }
+reports() { ctl_exits 1 "$1" status && ctl_said "runs at .*, but has not joined the cluster"; }
 for i in 1 2; do expect "node$i reports the arbitrator" eventually reports $i; done
 expect "which says what to do" log_says 3 "empty the arbitrator's directory|restart the arbitrator with an empty directory"
 node_kill 3

@@ -108,6 +108,6 @@ for node in 1 2; do
     try "a savepoint in the statement" "INSERT INTO plain (id) VALUES (101), (saved(102)), (saved(1))"
     MUST_COMMIT=yes try "a trigger" "$failing"
 done
-expect "the log names the cause" log_says 1 "has taken back rows that were already sent"
+expect "the log names the cause" log_says 1 "has undone rows that were already replicated"
 expect "no node has voted" eval "! any_log_says 'vote on'"
 streams_are_over "1 2"

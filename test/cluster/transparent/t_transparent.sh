@@ -41,7 +41,7 @@ must node_wipe 3
 configure 3 no
 must node_start 3
 expect "so has a node after an SST, whatever its option file says" is_on 3
-expect "which it logs" log_says 3 "has cluster.transparent=no, which only a new cluster takes. This cluster has it on"
+expect "which it logs" log_says 3 "has cluster.transparent=no, which applies only when a new cluster is bootstrapped. This cluster has it on"
 
 for i in 1 2 3; do node_kill $i; done
 for i in 1 2 3; do node_launch $i; done

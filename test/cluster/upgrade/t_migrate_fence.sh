@@ -19,9 +19,9 @@ has_settled() { node_is_dead "$1" || sql "$1" "SELECT 1" >/dev/null 2>&1; }
 flush=$(sql 2 "SELECT @@innodb_flush_log_at_trx_commit")
 must migrate 0 fence --to galera --yes
 expect "status fails on a fenced cluster" ctl_exits 1 1 status
-expect "and says who has fenced it" ctl_said "node1.* is fenced by .*@.* for a migration to Galera"
+expect "and says who has fenced it" ctl_said "node1.* rejects queries, because .*@.* has begun a migration to Galera"
 expect "doctor fails too" ctl_exits 1 1 doctor
-expect "and says the same" ctl_said "The node is fenced"
+expect "and says the same" ctl_said "The node rejects all queries"
 must migrate 0 unfence --yes
 expect_same "the fence has restored the flush setting" "$flush" "$(sql 2 "SELECT @@innodb_flush_log_at_trx_commit")"
 must node_stop 3
@@ -45,7 +45,7 @@ for i in 2 3; do node_launch "$i"; done
 for i in 2 3; do must wait_until 60 has_settled "$i"; done
 for i in 2 3; do
     expect "node$i takes no write" eval "! sql $i \"INSERT INTO t.k VALUES ('past the fence $i')\" 2>/dev/null"
-    expect "and says why" log_adds "$i" "This node is fenced for a migration .*@"
+    expect "and says why" log_adds "$i" "This node is in the middle of a migration .*@"
 done
 for i in 2 3; do
     node_kill "$i"
@@ -70,7 +70,7 @@ expect "command by command" ctl_json \
 expect_silent "and prints no error" cat "$LS_WORK/ctl.err"
 cp "$LS_WORK/ctl.out" "$LS_WORK/fence.out"
 expect "status fails on a fenced Galera cluster" ctl_exits 1 1 status
-expect "and says that it is fenced" ctl_said "node1.* is fenced"
+expect "and says that it is fenced" ctl_said "node1.* rejects (all queries|queries, because)"
 cp "$LS_WORK/fence.out" "$LS_WORK/ctl.out"
 must follow_steps lockstep
 expect "back under Lockstep without an SST" ctl_json 'j["sst"] == [] and not j["rows_compared"]'

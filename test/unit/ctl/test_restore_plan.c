@@ -46,10 +46,10 @@ static void test_table(void **state)
         {{"d", "t", .suspect = true}, .action = LS_RESTORE_CREATE},
         {{"d", "t", .exists = true}, .refusal = "d.t exists"},
         {{"d", "t", .exists = true, .replace = true}, .action = LS_RESTORE_REPLACE},
-        {{"d", "t", .exists = true, .replace = true, .suspect = true}, .refusal = "replaces no"},
+        {{"d", "t", .exists = true, .replace = true, .suspect = true}, .refusal = "cannot replace"},
         {{"d", "t", .exists = true, .replace = true, .is_view = true}, .refusal = "is a view"},
         {{"d", "t", .named_twice = true}, .refusal = "named twice"},
-        {{"mysql", "t", .exists = true, .replace = true}, .refusal = "the server's"},
+        {{"mysql", "t", .exists = true, .replace = true}, .refusal = "system database"},
     };
 
     for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
@@ -74,8 +74,8 @@ static void test_database(void **state)
         {{"d", .as = "e", .suspect = true}, nullptr},
         {{"d", .as = "e", .as_has_objects = true, .replace = true}, nullptr},
         {{"d", .as = "e", .as_has_objects = true}, "e exists"},
-        {{"d", .as = "sys", .replace = true}, "sys is the server's"},
-        {{"mysql", .as = "e"}, "mysql is the server's"},
+        {{"d", .as = "sys", .replace = true}, "sys is a system database"},
+        {{"mysql", .as = "e"}, "mysql is a system database"},
     };
 
     for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {

@@ -150,8 +150,8 @@ static void test_fence(void **state)
 {
     check("lockstep_fenced_by=root@db wsrep_cluster_status=non-Primary" ROW(
               1, "b", ",\"reachable\":false") THREE,
-          "error fenced: a is fenced by root@db for a migration to Galera");
-    check(GALERA "wsrep_reject_queries=ALL", "error fenced: a is fenced");
+          "error fenced: a rejects queries, because root@db has begun a migration to Galera");
+    check(GALERA "wsrep_reject_queries=ALL", "error fenced: a rejects all queries");
     check("wsrep_reject_queries=ALL",
           "note rejects-queries: a rejects queries (wsrep_reject_queries)");
 }

@@ -92,7 +92,7 @@ enum ls_rc ls_schema_catch_up(struct ls_schema *s, struct ls_error *err)
     }
     if (h->seqno < h->upto) {
         return ls_error_set(err, LS_E_TIMEOUT,
-                            "the log in %s is settled only up to seqno %" PRId64
+                            "the log in %s has final outcomes only up to seqno %" PRId64
                             ", and %s is at %" PRId64,
                             h->files.dir, h->seqno, s->node->name, h->upto);
     }

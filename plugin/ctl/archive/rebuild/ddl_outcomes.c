@@ -47,7 +47,7 @@ static enum ls_rc ask_user(int64_t seqno, const char *why, struct ls_error *err)
                         "seqno %" PRId64 " %s. Check it with 'lockstepctl log show %" PRId64
                         "'. Then restore with --skip %" PRId64
                         " to leave it out, or with --accept %" PRId64
-                        " to execute it however it ends",
+                        " to execute it and ignore any error",
                         seqno, why, seqno, seqno, seqno);
 }
 
@@ -85,9 +85,9 @@ enum ls_rc ls_ddl_outcomes_take(struct ls_ddl_outcomes *all, const struct ls_rul
     }
     if (t->orphaned) {
         return ask_user(t->seqno,
-                        "ends a 'lockstepctl alter' that none of its nodes has survived, and the "
-                        "log does not say whether the table was changed. Skip it unless later "
-                        "commits have used its change",
+                        "ends a 'lockstepctl alter' during which all participating nodes left the "
+                        "cluster, and the log does not say whether the table was changed. Skip it "
+                        "unless later commits have used its change",
                         err);
     }
     if (has_error(&t->ending) || t->ending.view != 0) {
@@ -102,7 +102,7 @@ static const char *find_doubt(const struct ls_open_ending *e, const struct ls_fa
     if (ls_fates_have_mismatch(fates, e->seqno, &e->ending)) {
         return e->ending.origin_error == 0
                    ? "is DDL that failed on some nodes and succeeded on others. Its client saw it "
-                     "succeed, so accept it unless you have taken it back on each node"
+                     "succeed, so accept it unless you have reverted it on each node"
                    : "is DDL that failed on some nodes and succeeded on others. Its client got an "
                      "error, so skip it unless later commits have used its change";
     }
@@ -121,8 +121,8 @@ enum ls_rc ls_ddl_outcomes_check(const struct ls_ddl_outcomes *all, struct ls_hi
 
     if (all->count > 0 && ls_history_look_ahead(h, &unread) != LS_OK) {
         return ls_error_set(err, LS_E_CORRUPT,
-                            "%.300s. That part may say how seqno %" PRId64
-                            " has ended; --accept %" PRId64 "- goes on without it",
+                            "%.300s. That part of the log may have the outcome of seqno %" PRId64
+                            "; --accept %" PRId64 "- goes on without it",
                             unread.text, all->items[0].seqno, all->items[0].seqno);
     }
     for (size_t i = 0; i < all->count; i++) {

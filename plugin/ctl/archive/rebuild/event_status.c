@@ -86,7 +86,8 @@ enum ls_rc ls_scheduled_adopt(struct ls_ctl_node *n, struct ls_error *err)
         return fail(n, err);
     }
     LS_EACH_JSON (event, unknown) {
-        ls_ctl_warn("The event %s.%s stays disabled: the backup knows no node on which it ran",
+        ls_ctl_warn("The event %s.%s stays disabled: the backup does not record that it was "
+                    "enabled on any node",
                     ls_ctl_json_get(event, "db"), ls_ctl_json_get(event, "name"));
     }
     return LS_OK;

@@ -320,8 +320,8 @@ enum ls_rc ls_rebuild_plan(struct ls_rebuild *r, struct ls_error *err)
     LS_TRY(r->check_route != NULL && ls_goal_is_latest(&r->goal) ? r->check_route(r, err) : LS_OK);
     if (r->route.misdated) {
         ls_ctl_warn("The restore may lack commits from before that time: it stops at seqno %" PRId64
-                    ", whose time other clocks contradict. Find the point with 'lockstepctl log', "
-                    "and name it with --before",
+                    ", whose timestamp may come from a wrong clock. Find the point with "
+                    "'lockstepctl log', and name it with --before",
                     r->route.seqno + 1);
         r->incomplete = true;
     }
@@ -360,7 +360,7 @@ void ls_rebuild_print_plan(const struct ls_rebuild *r, const char *target)
         ls_ctl_say(LS_CTL_WARN, "No archived log continues this backup.");
     }
     if (route->last != NULL) {
-        ls_ctl_say(LS_CTL_PLAIN, "The last transaction that it has:");
+        ls_ctl_say(LS_CTL_PLAIN, "The last transaction that is restored:");
         ls_describe_print(route->last);
     }
     if (route->next != NULL) {

@@ -432,7 +432,7 @@ static enum ls_ctl_exit begin(struct adoption *a)
                "  - Create the admin login, " LS_CTL_ADMIN_USER ", unless the cluster has it");
     ls_adopt_tls_show_before(&a->tls, LS_SETUP_NODE_TLS_DIR);
     show_file_plan(&a->file, a->n);
-    ls_ctl_say(LS_CTL_PLAIN, "  - Drain the node and restart it, in its turn");
+    ls_ctl_say(LS_CTL_PLAIN, "  - Drain the node and restart it, once no other node is restarting");
     ls_adopt_tls_show_after(&a->tls);
     if (!go_ahead(a, &code)) {
         return code;
@@ -538,7 +538,7 @@ static enum ls_ctl_exit change_ca(struct adoption *a)
     if (refresh(a) && ls_restart_takes_turns(a->n) && ls_restart_turn(a->n, NULL) >= LS_TURN_OURS &&
         !ls_restart_end_turn(a->n) && code == LS_CTL_OK) {
         code =
-            ls_ctl_fail(LS_CTL_FAILED, "%s still has the turn to restart: %s. Repeat this command",
+            ls_ctl_fail(LS_CTL_FAILED, "%s still holds the restart lock: %s. Repeat this command",
                         a->member.name, a->n->error);
     }
     return code;

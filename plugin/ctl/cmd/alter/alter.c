@@ -388,7 +388,9 @@ static bool execute_slow(struct ls_alter_run *r, struct ls_alter_plan *p, const 
     enum alter_built result = building_run(r, sql);
     if (result == NOT_BUILT && p->method == LS_ALTER_BY_ONLINE && p->without_lock &&
         refuses_algorithm(r->node)) {
-        ls_ctl_say(LS_CTL_PLAIN, "The table does not allow what its empty copy did: %s",
+        ls_ctl_say(LS_CTL_PLAIN,
+                   "The server accepted this algorithm for an empty copy of the table, but refuses "
+                   "it for the table itself: %s",
                    r->node->error);
         p->without_lock = false;
         p->method = LS_ALTER_UNDECIDED;
@@ -517,7 +519,8 @@ static bool check_online(struct ls_alter_run *r, struct ls_alter_plan *p)
     return check_provider(r) &&
            (a->obstacle == NULL || a->is_small ||
             REFUSE(r, "the statement would stop all writes, because %s", a->obstacle)) &&
-           (a->locked == NULL || REFUSE(r, "the server cannot make it without a lock")) &&
+           (a->locked == NULL ||
+            REFUSE(r, "the server cannot make this change without locking the table")) &&
            check_time(r, p) && check_values(r, p);
 }
 
@@ -537,8 +540,8 @@ static bool check_table(struct ls_alter_run *r, const struct ls_alter_plan *p)
         strcmp(p->original.engine, "InnoDB") != 0 ? p->original.engine : p->changed.engine;
 
     if (strcmp(engine, "InnoDB") != 0) {
-        return REFUSE(r, "only InnoDB tables can be altered under writes, not %s. %s", engine,
-                      LS_ALTER_ALTERNATIVE);
+        return REFUSE(r, "only InnoDB tables can be altered while writes continue, not %s. %s",
+                      engine, LS_ALTER_ALTERNATIVE);
     }
     if (ls_alter_has_primary_key(&p->original) && !ls_alter_has_primary_key(&p->changed) &&
         r->change.step_of == NULL) {
@@ -655,7 +658,8 @@ static bool remove_earlier(struct alter *a, bool all)
     bool ok = ls_alter_shadow_remove(&a->job, all);
 
     if (ok && a->job.inherited && a->job.phase == LS_ALTER_DONE) {
-        ls_ctl_say(LS_CTL_PLAIN, "An earlier run has made its change; cleaned up after it: %s",
+        ls_ctl_say(LS_CTL_PLAIN,
+                   "Cleaned up after an earlier run, which had completed this change: %s",
                    a->job.change);
         a->changed = is_same_change(a);
     } else if (ok) {
@@ -712,7 +716,7 @@ static void print_plan(const struct alter *a)
         return;
     }
     ls_ctl_say(LS_CTL_PLAIN, "Method: copy. Applications go on writing, more slowly; a write that "
-                             "meets a chunk gets a deadlock error (1213)");
+                             "conflicts with the chunk being copied gets a deadlock error (1213)");
     ls_ctl_say(LS_CTL_PLAIN, "1. Create a shadow table with the change: %s",
                a->run.change.text.text);
     ls_ctl_say(LS_CTL_PLAIN, "2. Create three triggers that repeat every write there");
@@ -741,10 +745,12 @@ static bool run_instant(struct alter *a)
     if (ls_ctl_common.dry_run) {
         ls_ctl_say(LS_CTL_BOLD, "The change is instant: ALTER TABLE %s ALGORITHM=%s, %s",
                    r->quoted.text, a->plan.algorithm, r->change.text.text);
-        ls_ctl_say(LS_CTL_PLAIN, "If the table does not allow what its empty copy did, %s",
-                   a->only == LS_ALTER_BY_INSTANT
-                       ? "the change is refused"
-                       : "another method follows. --method=instant prevents that");
+        ls_ctl_say(
+            LS_CTL_PLAIN,
+            "This was tested on an empty copy. If the server refuses it for the table itself, %s",
+            a->only == LS_ALTER_BY_INSTANT
+                ? "the change is refused"
+                : "another method is used. --method=instant prevents that");
         return true;
     }
     return run_plain(a);
@@ -1061,7 +1067,7 @@ static void clean_up(struct alter *a)
 static const char *state_text(const struct alter *a)
 {
     if (a->run.end == LS_ALTER_REPLACED) {
-        return "This run has left the table to it";
+        return "This run has stopped, and makes no further change to the table";
     }
     if (a->steps.began) {
         return a->changed
@@ -1081,10 +1087,9 @@ static const char *state_text(const struct alter *a)
                           : "The table has been changed";
     }
     if (a->in_doubt) {
-        return a->remains
-                   ? "The table is whole, but may or may not be changed. Run the same command "
-                     "again, on any node, to finish"
-                   : "The change may or may not have been made: check SHOW CREATE TABLE";
+        return a->remains ? "The table is intact, but may or may not be changed. Run the same "
+                            "command again, on any node, to finish"
+                          : "The change may or may not have been made: check SHOW CREATE TABLE";
     }
     if (a->remains && a->began) {
         return "The table is unchanged, but the copy and its triggers remain. Run the same command "
@@ -1225,9 +1230,8 @@ const struct ls_ctl_command ls_ctl_alter_command = {
         "writes on all nodes wait for it. The command asks no question; `--dry-run` prints the "
         "method and what applications will notice.\n\n"
         "    lockstepctl alter shop.item \"MODIFY price DECIMAL(12,2), ADD INDEX (price)\"\n\n"
-        "An interruption leaves the table whole. Ctrl-C cancels a statement that is built "
-        "ahead; for a copy or a change in steps, repeat the command on any node. One run at a time "
-        "works "
+        "An interruption leaves the table intact. Ctrl-C cancels a statement that is built ahead; "
+        "for a copy or a change in steps, repeat the command on any node. One run at a time works "
         "on a table.\n\n"
         "It exits with 1 if the change failed and left the table as it was, or if the nodes differ "
         "after a plain statement.",

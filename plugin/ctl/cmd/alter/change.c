@@ -27,7 +27,7 @@ static const char *check_tokens(struct ls_lexer s, const char **end)
         *end = ls_lexer_is_mark(&s, ';') ? *end : s.at + s.size;
     }
     if (s.passed_executable || s.unclosed) {
-        return "a comment is not closed, or is an executable one (/*! ... */). Write it without";
+        return "a comment is not closed, or is an executable one (/*! ... */). Remove the comment";
     }
     return open == 0 ? NULL : "its parentheses do not match";
 }
@@ -186,7 +186,7 @@ static enum ls_alter_reading read_clauses(struct ls_lexer all, struct ls_alter_c
         const struct ls_lexer clause = ls_lexer_until(&start, rest.at);
 
         if (clause.size == 0 || (has_comma && !ls_lexer_next(&rest))) {
-            *why = "a comma has no clause beside it";
+            *why = "a clause is missing before or after a comma";
             return LS_ALTER_INVALID;
         }
         if ((*why = unsupported(clause)) != NULL) {

@@ -166,7 +166,7 @@ static bool contend(struct ls_alter_job *j, const json_t *row, struct watch *w)
     int64_t silent_us = ls_clock_us() - w->since_us;
     if (silent_us > LEASE_US / 4 && !w->reported) {
         w->reported = true;
-        ls_ctl_warn("the earlier run on %s is silent; taking over after %d s",
+        ls_ctl_warn("the earlier run on %s does not respond; taking over after %d s",
                     ls_ctl_json_get(row, "node"), LEASE_US / 1000000);
     }
     return (silent_us < LEASE_US || try_to_own(j, row)) && ls_alter_sleep(r, POLL_US);

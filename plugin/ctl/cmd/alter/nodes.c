@@ -91,12 +91,14 @@ bool ls_alter_nodes_need_all(struct ls_alter_run *r, enum ls_alter_end end)
 
     for (size_t i = 0; i < c->count && !ls_alter_nodes_has_all(r); i++) {
         if (c->nodes[i]->mysql == NULL) {
-            return ls_alter_stop(r, end, "every node must be asked, but %s cannot: %s. " ADVICE,
-                                 c->nodes[i]->name, c->nodes[i]->error);
+            return ls_alter_stop(
+                r, end, "this command must query every node, but cannot query %s: %s. " ADVICE,
+                c->nodes[i]->name, c->nodes[i]->error);
         }
     }
     return ls_alter_nodes_has_all(r) ||
-           ls_alter_stop(r, end, "every node must be asked, but only %zu of %zu can. " ADVICE,
+           ls_alter_stop(r, end,
+                         "this command must query every node, but reaches only %zu of %zu. " ADVICE,
                          count_reached(c), count_data_nodes(r->node));
 }
 

@@ -262,7 +262,9 @@ static bool check_columns(struct ls_alter_run *r, const struct ls_alter_plan *p)
             first = first != NULL ? first : why;
         }
     }
-    return first == NULL || REFUSE(r, "it is not exact for %s: %s", names.text, first);
+    return first == NULL ||
+           REFUSE(r, "a copy may not give the same values as ALTER TABLE for %s: %s", names.text,
+                  first);
 }
 
 /* With wsrep_mode=REQUIRED_PRIMARY_KEY the server refuses CREATE TABLE ... LIKE. */

@@ -282,9 +282,10 @@ static bool add_fills(struct ls_alter_steps *s, const struct ls_alter_plan *p)
                        c->default_value);
         ls_ctl_buf_add(&unfilled, "%s%s IS NULL", unfilled.size > 0 ? " OR " : "", h.text);
     }
-    return set.size == 0 || (step(s, "Adding a helper for each random column", add.text) &&
-                             step(s, "Filling the helpers", defaults.text) &&
-                             fill(r, &p->original, &set, unfilled.text));
+    return set.size == 0 ||
+           (step(s, "Adding a helper column for each column with a random default", add.text) &&
+            step(s, "Filling the helper columns", defaults.text) &&
+            fill(r, &p->original, &set, unfilled.text));
 }
 
 /* `change` keeps its own helpers for these columns; NULL: none stays. */

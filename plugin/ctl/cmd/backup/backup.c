@@ -302,7 +302,7 @@ static enum ls_rc stream(struct job *j, const char *dir, const struct ls_backup 
     rc = rc != LS_OK ? rc : find_in_log(j, err);
     rc = rc != LS_OK ? rc : find_last_rows(j, err);
     if (rc == LS_OK) {
-        ls_ctl_step("Waiting until the archive has all of it");
+        ls_ctl_step("Waiting for the upload to the archive to finish");
         rc = ls_pack_finish(pack, err);
     }
     ls_pack_close(pack, rc != LS_OK);
@@ -415,9 +415,8 @@ static enum ls_ctl_exit back_up(struct job *j)
     }
     if (ls_ctl_status_is(n, "lockstep_writer", "ON") &&
         ls_ctl_status_number(n, "wsrep_cluster_size", 1) > 1 && ls_store_is_configured(j->store)) {
-        ls_ctl_warn(
-            "This node is the writer, and the backup will pause its commits for a moment. A "
-            "backup on another node spares the clients that");
+        ls_ctl_warn("This node is the writer, and the backup will pause its commits for a moment. "
+                    "To avoid that pause, take the backup on another node");
     }
     enum ls_rc rc = ls_archive_open(&j->archive, j->store, -1, &err);
     if ((j->backup.bucket = j->archive.bucket) == NULL && ls_bucket_is_url(j->store)) {

@@ -159,8 +159,8 @@ static json_t *print_plan(const struct ls_inventory *v, json_t *names)
     }
     if (v->plan.doubted > 0) {
         ls_ctl_say(LS_CTL_PLAIN,
-                   "Keep %zu more, since an unusual pause between backups may be a wrong clock. "
-                   "--keep N removes backups whatever their age.",
+                   "Keep %zu more, since an unusually long gap between backups may mean that a "
+                   "clock is wrong. --keep N removes backups whatever their age.",
                    v->plan.doubted);
     }
     ls_ctl_say(LS_CTL_PLAIN, "Remove %s of log that no remaining backup needs.",

@@ -315,14 +315,16 @@ static bool is_our_backup(const struct routine *r)
         ls_ctl_say(LS_CTL_PLAIN,
                    "A backup is due, but has just failed here. It is repeated later.");
     } else if (ls_routine_spares(r->node) && r->now_s - due_s < writer_waits_s(r)) {
-        ls_ctl_say(LS_CTL_PLAIN,
-                   "A backup is due. This node is the writer, and leaves it to another.");
+        ls_ctl_say(
+            LS_CTL_PLAIN,
+            "A backup is due. This node is the writer, so it waits for another node to run it.");
     } else if (waits_for_replica(r, due_s)) {
-        ls_ctl_say(LS_CTL_PLAIN, "A backup is due. It is left to a replica.");
+        ls_ctl_say(LS_CTL_PLAIN, "A backup is due. This node waits for a replica to run it.");
     } else if (may_be_incremental(r) && has_member(r->node, last, is_peer) &&
                (!ls_ctl_is_replica(r->node) || has_member(r->node, last, is_current_replica)) &&
                r->now_s - due_s < writer_waits_s(r) / 2) {
-        ls_ctl_say(LS_CTL_PLAIN, "A backup is due. It is left to %s, where it is incremental.",
+        ls_ctl_say(LS_CTL_PLAIN,
+                   "A backup is due. This node waits for %s, which can take an incremental one.",
                    last);
     } else {
         return true;
@@ -336,12 +338,13 @@ static bool is_our_test(const struct routine *r)
 
     if (due_s != INT64_MAX && ls_routine_spares(r->node) &&
         r->now_s - MAX(due_s, r->newest->finished_s) < writer_waits_s(r)) {
-        ls_ctl_say(LS_CTL_PLAIN,
-                   "A test is due. This node is the writer, and leaves it to another.");
+        ls_ctl_say(
+            LS_CTL_PLAIN,
+            "A test is due. This node is the writer, so it waits for another node to run it.");
         return false;
     }
     if (due_s != INT64_MAX && waits_for_replica(r, MAX(due_s, r->newest->finished_s))) {
-        ls_ctl_say(LS_CTL_PLAIN, "A test is due. It is left to a replica.");
+        ls_ctl_say(LS_CTL_PLAIN, "A test is due. This node waits for a replica to run it.");
         return false;
     }
     return due_s != INT64_MAX;
@@ -439,11 +442,13 @@ static enum ls_ctl_exit attend(struct routine *r)
                                            "other backups, such as with mariadb-backup");
     }
     if (!ls_ctl_is_synced(r->node)) {
-        ls_ctl_say(LS_CTL_PLAIN, "This node is not Synced, and leaves the backups to the others.");
+        ls_ctl_say(LS_CTL_PLAIN,
+                   "This node is not Synced, so it takes no backup. Another node can take it.");
         return LS_CTL_OK;
     }
     if (ls_ctl_is_replica(r->node) && !has_member(r->node, r->node->name, is_current_replica)) {
-        ls_ctl_say(LS_CTL_PLAIN, "This replica lags, and leaves the backups to the other nodes.");
+        ls_ctl_say(LS_CTL_PLAIN,
+                   "This replica lags, so it takes no backup. Another node can take it.");
         return LS_CTL_OK;
     }
     if (survey(r, &err) != LS_OK) {
@@ -486,7 +491,7 @@ static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
 
 const struct ls_ctl_command ls_ctl_backup_run_command = {
     .name = "backup run",
-    .summary = "Take, test and prune backups as far as that is due",
+    .summary = "Take, test and prune backups when they are due",
     .description =
         "`lockstep-backup.timer` runs it every five minutes on each node. It follows the options "
         "of `backup setup`, and does nothing while another node is at work. Each run reads back "

@@ -229,8 +229,8 @@ static void print_retention(const struct setup *s)
         ls_ctl_say(LS_CTL_WARN, "Shorten the archive's retention from %s, for all nodes.",
                    span(s->kept_s * SECOND_US).text);
     } else if (a->policy.held_s > a->policy.keep_s) {
-        ls_ctl_say(LS_CTL_PLAIN, "That keeps all that the archive has, until every node has "
-                                 "reported its backup-keep-for. Then the longest counts.");
+        ls_ctl_say(LS_CTL_PLAIN, "The archive keeps everything until every node has reported its "
+                                 "backup-keep-for. Then the longest of those applies.");
     }
     for (size_t i = 0; i < first_kept; i++) {
         ls_ctl_say(LS_CTL_WARN, "The next prune removes the backup %s.", a->backups.items[i].name);
@@ -434,8 +434,8 @@ static enum ls_ctl_exit take_first(struct setup *s, json_t **result)
     }
     if (!s->takes_over && ls_routine_spares(s->node)) {
         ls_ctl_say(LS_CTL_WARN,
-                   "There is no backup yet. This node is the writer, so the next one that "
-                   "is set up takes it, or else this one in 15 minutes.");
+                   "There is no backup yet. This node is the writer, so the next node that you set "
+                   "up takes the first backup. Otherwise this node takes it in 15 minutes.");
         return LS_CTL_OK;
     }
     struct ls_backup_turn *turn = ls_backup_turn_take(s->node);

@@ -53,7 +53,7 @@ static json_t *waits_of(const struct ls_ctl_node *n)
     }
     if (json_is_object(ddl)) {
         LS_AUTO char *text =
-            ls_ctl_format("%s on %s from %s has held all commits for %" PRId64 " s",
+            ls_ctl_format("%s on %s from %s has blocked all commits for %" PRId64 " s",
                           ls_ctl_json_get(ddl, "statement"), ls_ctl_json_get(ddl, "table"),
                           ls_ctl_json_get(ddl, "node"), ls_ctl_json_number(ddl, "seconds", 0));
 

@@ -91,8 +91,8 @@ static void print_blocker(const json_t *b)
         }
         ls_ctl_blank_line();
     } else if (!is_old) {
-        ls_ctl_say(LS_CTL_PLAIN, "  It is short. If there is always such a one, clients take turns "
-                                 "on the same rows.");
+        ls_ctl_say(LS_CTL_PLAIN, "  This transaction is short. If each run shows one like it, "
+                                 "clients are contending for the same rows.");
     }
 }
 

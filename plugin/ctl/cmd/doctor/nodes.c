@@ -33,11 +33,11 @@ static void check_state(struct ls_doctor *d)
         } else if (ls_ctl_is_fenced(n)) {
             struct ls_facts f = ls_ctl_facts(n);
             const char *owner = ls_facts_fenced_by(&f);
-            ls_doctor_report(d, n, LS_DOCTOR_ERROR,
-                             "Finish the migration, or call it off with `lockstepctl migrate "
-                             "unfence`.",
-                             "The node is fenced%s%s, and rejects all queries.",
-                             owner[0] != '\0' ? " by " : "", owner);
+            ls_doctor_report(
+                d, n, LS_DOCTOR_ERROR,
+                "Finish the migration, or cancel it with `lockstepctl migrate unfence`.",
+                "The node rejects all queries%s%s.", owner[0] != '\0' ? " for a migration by " : "",
+                owner);
         } else if (!ls_ctl_is_synced(n)) {
             bool primary = ls_ctl_status_is(n, "wsrep_cluster_status", "Primary");
             ls_doctor_report(d, n, primary ? LS_DOCTOR_WARNING : LS_DOCTOR_ERROR,

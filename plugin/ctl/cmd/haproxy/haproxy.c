@@ -285,8 +285,8 @@ static enum ls_ctl_exit read_arguments(const struct ls_ctl_list *arguments, stru
         }
         if (equals == NULL || !is_word(s->name) || !read_address(equals + 1, SQL_PORT, &s->sql)) {
             return ls_ctl_fail(LS_CTL_USAGE,
-                               "'%s' is no node. Write NAME=HOST or NAME=HOST:PORT, with letters, "
-                               "digits and . _ - in the name",
+                               "'%s' is not a valid node. Write NAME=HOST or NAME=HOST:PORT, with "
+                               "letters, digits and . _ - in the name",
                                text);
         }
     }

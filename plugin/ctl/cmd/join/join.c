@@ -612,7 +612,7 @@ static enum ls_ctl_exit join(const struct ls_invitation *in, struct ls_setup_ca 
     if (s->bootstraps) {
         return ls_ctl_fail(LS_CTL_REFUSED,
                            "'lockstepctl init %s' has not finished on this machine, and nothing "
-                           "was changed. Repeat that, or remove %s to give that cluster up",
+                           "was changed. Repeat that, or remove %s to abandon that cluster",
                            s->member.cluster, ls_setup_settings_path());
     }
     if (in != NULL && set_up && in->arbitrator != arbitrates) {

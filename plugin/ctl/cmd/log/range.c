@@ -90,8 +90,9 @@ enum ls_ctl_exit ls_range_open(struct ls_range *r, const struct ls_ctl_node *n, 
         return ls_ctl_fail(LS_CTL_USAGE, "--since is later than --until");
     }
     if (c->seqnos != NULL && !ls_seqnos_parse(c->seqnos, &first, &last)) {
-        return ls_ctl_fail(LS_CTL_USAGE, "'%s' is no seqno or range. Write N, FIRST-LAST or FIRST-",
-                           c->seqnos);
+        return ls_ctl_fail(
+            LS_CTL_USAGE, "'%s' is not a seqno or a range of seqnos. Write N, FIRST-LAST or FIRST-",
+            c->seqnos);
     }
 
     LS_TRY(find_source(r, n, first, last));

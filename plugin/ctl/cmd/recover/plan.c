@@ -25,11 +25,11 @@ static char *find_refusal(const struct ls_recover_facts *f)
     }
     /* A superseded node needs --force in any case, so that says nothing about the source. */
     if ((!f->force || f->superseded) && f->better != NULL) {
-        return ls_ctl_format(
-            "%s has %s. Run 'lockstepctl recover' there%s", f->better,
-            f->usable ? "newer data" : "a position, unlike this node",
-            f->force ? ". To lose those data instead, stop its server, and give no position of it"
-                     : "");
+        return ls_ctl_format("%s has %s. Run 'lockstepctl recover' there%s", f->better,
+                             f->usable ? "newer data" : "a position, unlike this node",
+                             f->force ? ". To discard that data instead, stop its server, and do "
+                                        "not pass its position file"
+                                      : "");
     }
     if (!f->force && !f->usable) {
         return ls_ctl_format("Not recovering from %s: %s. Recover another node. If there is none, "
@@ -39,7 +39,7 @@ static char *find_refusal(const struct ls_recover_facts *f)
     if (!f->force && f->superseded) {
         return ls_ctl_format("Another site has taken over from %s, and has the commits since then. "
                              "Let this site join it. Only if that site is lost too, or you have "
-                             "stopped all its nodes to give it up, add --force",
+                             "stopped all its nodes to discard its data, add --force",
                              f->name);
     }
     if (f->has_left) {
@@ -61,9 +61,9 @@ static char *find_refusal(const struct ls_recover_facts *f)
                              f->name);
     }
     if (!f->takes_sql && f->running && !f->stops_server && !f->dry_run) {
-        return ls_ctl_format(
-            "The server of %s is running but takes no SQL. Stop it (%s), and repeat this command",
-            f->name, f->stop_command);
+        return ls_ctl_format("The server of %s is running but accepts no SQL connections. Stop it "
+                             "(%s), and repeat this command",
+                             f->name, f->stop_command);
     }
     return NULL;
 }

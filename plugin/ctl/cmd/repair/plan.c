@@ -56,7 +56,7 @@ static const char *obstacle_of(const struct ls_verify *v, const json_t *object,
         return "its storage engine cannot replace single rows";
     }
     if (ls_column_named(&t->columns, "FTS_DOC_ID") != NULL) {
-        return "InnoDB takes no value of its FTS_DOC_ID twice";
+        return "it has an FTS_DOC_ID column, whose values InnoDB does not allow to be reused";
     }
     return ls_ctl_json_is(object, "type", "SYSTEM VERSIONED") ? obstacle_of_history(v, t) : NULL;
 }

@@ -192,10 +192,9 @@ static void warn_of_stop(const struct work *w)
     ls_ctl_buf_add(&text, " has stopped: %s. ",
                    w->lock_error[0] != '\0' ? w->lock_error : v->error);
     if (w->lock_error[0] != '\0') {
-        ls_ctl_buf_add(&text,
-                       "A transaction holds the rows; repeat it when that has ended. If that "
-                       "node's clients always hold them, move those to another node "
-                       "meanwhile, as with 'lockstepctl drain'");
+        ls_ctl_buf_add(&text, "A transaction has locked the rows. Repeat the repair when it has "
+                              "ended. If that node's clients keep the rows locked, move the "
+                              "clients to another node meanwhile, as with 'lockstepctl drain'");
     } else if (v->error_number == ER_NET_PACKET_TOO_LARGE ||
                v->error_number == ER_WARN_ALLOWED_PACKET_OVERFLOWED) {
         ls_ctl_buf_add(&text, "Raise that node's max_allowed_packet to twice the size of the row, "
@@ -343,8 +342,8 @@ static enum ls_ctl_exit conclude(struct command *c)
                     json_array_size(v->left_out) == 0 && !c->r.stale_accounts;
     bool named = c->r.targets.count > 0;
     const char *verified = json_array_size(c->r.left_out) > 0
-                               ? "Verified: the nodes are equal in what was not left out."
-                           : named ? "Verified: the nodes are equal in what was named."
+                               ? "Verified: the nodes are equal, apart from what was left out."
+                           : named ? "Verified: the nodes are equal in the objects that you named."
                                    : "Verified: the nodes are equal.";
 
     c->scope.everything = !named && complete && !differs;

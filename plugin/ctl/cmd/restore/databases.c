@@ -235,11 +235,11 @@ static void create_event(const struct ls_databases *d, json_t *o)
         return;
     }
     if (is_over && (has_missed || !ls_ctl_json_is(o, "on_completion", "PRESERVE"))) {
-        ls_databases_settle(o, "its schedule has ended, so it is there as a disabled event with ON "
-                               "COMPLETION PRESERVE. Give it a new schedule, or drop it");
+        ls_databases_settle(o, "its schedule has ended, so it is restored as a disabled event with "
+                               "ON COMPLETION PRESERVE. Give it a new schedule, or drop it");
     } else if (!is_over && ls_ctl_json_is(o, "status", "SLAVESIDE_DISABLED")) {
-        ls_databases_settle(o, "it is there, but disabled, since the backup knows no node on which "
-                               "it ran. ALTER EVENT enables it");
+        ls_databases_settle(o, "it is restored, but disabled, since the backup does not record "
+                               "that it was enabled on any node. ALTER EVENT enables it");
     }
 }
 
@@ -256,11 +256,13 @@ static enum ls_rc check_objects(const struct ls_databases *d, struct ls_error *e
             continue;
         }
         if (now == NULL) {
-            ls_databases_settle(o, ls_object_is(o, "trigger")
-                                       ? "the cluster lacks its table, or has that without it"
-                                       : "it was dropped meanwhile");
+            ls_databases_settle(
+                o, ls_object_is(o, "trigger")
+                       ? "the cluster lacks its table, or has the table without this trigger"
+                       : "it was dropped meanwhile");
         } else if (!ls_object_is_same(d->servers, o, now)) {
-            ls_databases_settle(o, "the cluster has it with another definition than it had");
+            ls_databases_settle(o,
+                                "its definition in the cluster differs from the one in the backup");
         } else if (is_pending(o)) { /* a trigger, which the line of its table has counted */
             json_object_set_new(o, "outcome", json_string(PRESENT));
         }

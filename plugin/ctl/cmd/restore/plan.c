@@ -36,16 +36,15 @@ enum ls_rc ls_restore_plan_database(const struct ls_restore_database_facts *f, s
 {
     if (is_the_servers(f->db)) {
         return ls_error_set(err, LS_E_INVAL,
-                            "the database %s is the server's. Name one table, and give --as",
-                            f->db);
+                            "%s is a system database. Name one table, and give --as", f->db);
     }
     if (f->named_twice) {
         return ls_error_set(err, LS_E_INVAL, "%s.* is named twice, or beside one of its tables",
                             f->db);
     }
     if (f->as != NULL && is_the_servers(f->as)) {
-        return ls_error_set(err, LS_E_INVAL,
-                            "the database %s is the server's. Give --as another name", f->as);
+        return ls_error_set(err, LS_E_INVAL, "%s is a system database. Give --as another name",
+                            f->as);
     }
     if (f->as_has_objects && !f->replace) {
         return ls_error_set(err, LS_E_EXISTS,
@@ -54,7 +53,9 @@ enum ls_rc ls_restore_plan_database(const struct ls_restore_database_facts *f, s
                             f->as);
     }
     if (f->suspect && f->replace) {
-        return ls_error_set(err, LS_E_INVAL, "such a backup replaces nothing. Leave out --replace");
+        return ls_error_set(err, LS_E_INVAL,
+                            "a backup that may have lost commits cannot replace existing objects. "
+                            "Leave out --replace");
     }
     return LS_OK;
 }
@@ -70,7 +71,7 @@ enum ls_rc ls_restore_plan_table(const struct ls_restore_table_facts *f,
         return ls_error_set(err, LS_E_INVAL, "%s.%s is named twice", f->db, f->name);
     }
     if (strcmp(f->db, "mysql") == 0) {
-        return ls_error_set(err, LS_E_INVAL, "the database mysql is the server's. Use --as");
+        return ls_error_set(err, LS_E_INVAL, "mysql is a system database. Use --as");
     }
     if (f->exists && !f->replace) {
         return ls_error_set(err, LS_E_EXISTS,
@@ -79,7 +80,8 @@ enum ls_rc ls_restore_plan_table(const struct ls_restore_table_facts *f,
                             f->db, f->name);
     }
     if (f->suspect && f->replace) {
-        return ls_error_set(err, LS_E_INVAL, "such a backup replaces no table. Use --as");
+        return ls_error_set(err, LS_E_INVAL,
+                            "a backup that may have lost commits cannot replace a table. Use --as");
     }
     *action = f->exists ? LS_RESTORE_REPLACE : LS_RESTORE_CREATE;
     LS_ASSERT(*action != LS_RESTORE_REPLACE || (f->replace && !f->suspect && !f->is_view));

@@ -668,8 +668,8 @@ static const struct ls_ctl_option options[] = {
      "has, and then the local node's log.",
      .text = &opt.to},
     {"timeline", "N",
-     "Follow this timeline, whosever history it is; with 0, any. Default: the local node's "
-     "history, or else the archive's last.",
+     "Follow this timeline, even if it is not the local node's history. 0 allows any timeline. "
+     "Default: the local node's history, or else the archive's last.",
      .number = &opt.timeline},
     LS_REBUILD_OPTIONS,
     {0},
@@ -689,27 +689,25 @@ const struct ls_ctl_command ls_ctl_restore_command = {
         "It first reads the backup and every needed entry, where `--dry-run` stops; otherwise a "
         "bucket's backup is checked as it is fetched. It refuses a gap, corruption, a missing key, "
         "DDL of unknown outcome, and a point beyond the archive or not proven to be of the local "
-        "node's history. If a statement ends otherwise than the log says, it removes the files and "
-        "exits with 3. If the backup may have lost commits, the point may lack commits, or the "
-        "server cannot read a table, it keeps the files and exits with 1.\n\n"
+        "node's history. If a statement has a different outcome than the log records, it removes "
+        "the files and exits with 3. If the backup may have lost commits, the point may lack "
+        "commits, or the server cannot read a table, it keeps the files and exits with 1.\n\n"
         "The JSON has `restored`, `backup`, `timeline`, `seqno`, `transactions`, `cluster_uuid`, "
         "`suspect`, `incomplete`, `unreadable` (tables), `transparent` and `other_engines` (null "
         "if unknown), and the transactions on both sides of the point as `last` and `next`.\n\n"
         "With `--table` it copies InnoDB tables from the temporary server into the cluster, with "
         "their foreign keys, triggers and history, and compares their checksums before they get "
-        "their "
-        "names. It refuses an existing table without `--replace`. `DB.*` adds sequences, views, "
-        "routines and events, passes over what exists, and names each object that is not as it "
-        "was. That gives the exit code 1, as does a broken view or a row without its parent. With "
-        "`--as`, a database's objects refer to each other in the copy, and its events are "
+        "their names. It refuses an existing table without `--replace`. `DB.*` adds sequences, "
+        "views, routines and events, passes over what exists, and names each object that is not as "
+        "it was. That gives the exit code 1, as does a broken view or a row without its parent. "
+        "With `--as`, a database's objects refer to each other in the copy, and its events are "
         "disabled.\n\n"
         "In place of `cluster_uuid` the JSON then has `tables` (`name`, `rows`, "
-        "`versions_left_out`), `broken_keys`, "
-        "`broken_views` and `dropped_triggers` (`name`, `definition`). With `kind` and `name`, it "
-        "has the other restored `objects`, those `not_restored` (`reason`), and those still "
-        "`missing` beside a named table. For a database under another name, it has "
-        "`keys_left_out`, `unreadable_views`, and the objects that use `other_databases` "
-        "(`databases`).",
+        "`versions_left_out`), `broken_keys`, `broken_views` and `dropped_triggers` (`name`, "
+        "`definition`). With `kind` and `name`, it has the other restored `objects`, those "
+        "`not_restored` (`reason`), and those still `missing` beside a named table. For a database "
+        "under another name, it has `keys_left_out`, `unreadable_views`, and the objects that use "
+        "`other_databases` (`databases`).",
     .options = options,
     .flags = LS_CTL_CONNECTS | LS_CTL_CHANGES,
     .run = run,

@@ -508,7 +508,8 @@ static enum ls_rc warn_of_work_tables(struct job *j, struct ls_error *err)
                     strlen(STAGED));
 
     LS_EACH_JSON (row, rows) {
-        ls_ctl_warn("%s.%s is of another restore. Drop it if that no longer runs",
+        ls_ctl_warn("%s.%s is a work table of another restore. Drop it if that restore is no "
+                    "longer running",
                     ls_ctl_json_get(row, "db"), ls_ctl_json_get(row, "name"));
     }
     return ls_check_query(rows != NULL, j->node, err);
@@ -869,8 +870,8 @@ static void warn_of_versions(struct job *j, const struct table *t)
 {
     if (t->empty_versions > 0) {
         j->lacks_versions = true;
-        ls_ctl_warn("%s.%s lacks the old versions that ended when they began, since the server "
-                    "cannot insert them: %" PRId64 ". No query AS OF a time has shown them",
+        ls_ctl_warn("%s.%s lacks the history rows whose start and end times are equal, since the "
+                    "server cannot insert them: %" PRId64 ". No query AS OF a time has shown them",
                     t->db, t->name, t->empty_versions);
     }
     if (t->loses_auto) {

@@ -35,7 +35,8 @@ static void check_port(struct ls_problems *p, const struct ls_ctl_node *n,
     LS_EACH_MEMBER (m, members) {
         if (strcmp(m->address, n->address) == 0 && m->state == LS_CTL_SYNCED && !m->stale &&
             !ls_ctl_login_refused(n)) {
-            ls_problems_add(p, LS_LEVEL_WARNING, LS_PROBLEM_NO_SQL, m->name, "takes no SQL");
+            ls_problems_add(p, LS_LEVEL_WARNING, LS_PROBLEM_NO_SQL, m->name,
+                            "accepts no SQL connections");
             ls_problems_detail(p, "%s", n->error);
         }
     }

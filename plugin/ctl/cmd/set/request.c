@@ -73,7 +73,7 @@ static enum ls_rc add_variable(struct ls_set_request *r, const char *text, struc
     const char *value = ls_text_unquote(ls_text_trim(rest));
     if (strcasecmp(value, "DEFAULT") == 0) {
         return ls_error_set(err, LS_E_INVAL,
-                            "to take a setting back, run 'lockstepctl set --reset %.64s'", given);
+                            "to remove a setting, run 'lockstepctl set --reset %.64s'", given);
     }
     LS_AUTO char *name = ls_set_name(given, strlen(given));
     char *plain;
@@ -137,7 +137,7 @@ enum ls_rc ls_set_request_check_running(const struct ls_set_request *r, struct l
 
         if (def == NULL) {
             return ls_error_set(err, LS_E_INVAL,
-                                "%.64s is no provider option. To change a server variable until "
+                                "%.64s is not a provider option. To change a server variable until "
                                 "the next restart, use SET GLOBAL",
                                 p->name);
         }

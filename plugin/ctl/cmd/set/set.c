@@ -107,7 +107,7 @@ static const struct ls_ctl_option options[] = {
     {"temporary", NULL, "Change provider options only on this node, until it restarts.",
      .flag = &temporary},
     {"all", NULL,
-     "Give what is not shared to every member with data, but only if all of them answer.",
+     "Apply a setting that is not shared to every data node, but only if all of them answer.",
      .flag = &all},
     {"start-options", NULL,
      "For a start script: print the shared settings, one server option a line. "

@@ -188,7 +188,7 @@ static enum ls_ctl_exit check_stop(const struct catch_up *c, int64_t *seqno)
     }
     if (saved < *seqno) {
         return ls_ctl_fail(LS_CTL_FAILED,
-                           "The server has not stopped in order, so its database may lack commits "
+                           "The server has not shut down cleanly, so its database may lack commits "
                            "up to seqno %" PRId64 ". " REPEAT,
                            *seqno);
     }
@@ -427,7 +427,8 @@ static enum ls_ctl_exit refuse_other_server(const struct ls_ctl_node *n)
     bool was_node = ls_file_exists(grastate) && ls_identity_is_in(wanted.datadir);
 
     if (n->provider == LS_CTL_GALERA || !was_node) {
-        return ls_ctl_fail(LS_CTL_REFUSED, "This server is no Lockstep node. Nothing was changed");
+        return ls_ctl_fail(LS_CTL_REFUSED,
+                           "This server is not a Lockstep node. Nothing was changed");
     }
     return ls_ctl_fail(LS_CTL_REFUSED,
                        "This server is not set up as a node, but %s has a write-set log, whose "

@@ -54,7 +54,7 @@ static void check_connection(struct ls_problems *p, const struct ls_ctl_node *n,
                         "admin-login', or give --user and --password");
     } else if (member && (n->address[0] == '\0' || ls_ctl_json_is(row, "state", "Joining"))) {
         ls_problems_add(p, LS_LEVEL_NOTE, LS_PROBLEM_NO_SQL, name, "%s",
-                        n->address[0] == '\0' ? n->error : "takes no SQL yet");
+                        n->address[0] == '\0' ? n->error : "accepts no SQL connections yet");
     } else if (member && n->error_number == ER_CON_COUNT_ERROR) {
         ls_problems_of_full_server(p, name, ls_ctl_json_true(row, "writer"));
     } else {

@@ -142,7 +142,8 @@ static void print_headline(const json_t *o)
 
     ls_ctl_put(LS_CTL_BOLD, "Cluster %s: ", text_or(o, "cluster", "unknown"));
     if (ls_ctl_json_true(o, "fenced")) {
-        ls_ctl_put(LS_CTL_BAD, "fenced%s%s", owner[0] != '\0' ? " by " : "", owner);
+        ls_ctl_put(LS_CTL_BAD, "rejects all queries%s%s",
+                   owner[0] != '\0' ? " for a migration by " : "", owner);
     } else if (quorum) {
         ls_ctl_put(healthy ? LS_CTL_GOOD : LS_CTL_WARN, "%s", healthy ? "healthy" : "degraded");
     } else {
@@ -557,8 +558,8 @@ const struct ls_ctl_command ls_ctl_status_command = {
         "Lists errors, warnings and notes, then each node's role, state, seqno, any site, and lag "
         "in write-sets; a replica's also in seconds. It exits with 1 on an error or a warning, and "
         "with 3 if no node answers. It needs no privilege, and also works with Galera.\n\n"
-        "While the local server takes no SQL, the command reads its status socket, as root or as "
-        "the server's user. If that server names no members, it takes them from "
+        "While the local server accepts no SQL connections, the command reads its status socket, "
+        "as root or as the server's user. If that server names no members, it takes them from "
         "`wsrep_cluster_address` in the option files. Root on an arbitrator's machine gets that "
         "arbitrator's view.\n\n"
         "The JSON has `healthy`, `quorum`, `fenced`, `transparent`, `other_engines`, `writer`, "

@@ -140,7 +140,7 @@ static enum ls_ctl_exit report_unsettled(const struct switchover *s, enum ls_ctl
                            s->node->name);
     }
     return ls_ctl_fail(code,
-                       "A switchover to site %s is half made, and commits wait for a quorum of "
+                       "A switchover to site %s is incomplete, and commits wait for a quorum of "
                        "both sites. Start their nodes, restore the link, and repeat the command. "
                        "If one site is lost, run 'lockstepctl recover' in the other",
                        pending);
@@ -357,7 +357,7 @@ enum ls_ctl_exit ls_ctl_switch_site(const char *name, int64_t timeout_us)
     enum ls_ctl_exit code;
 
     if (name[0] == '\0' || !ls_site_parse(name, s->site)) {
-        code = ls_ctl_fail(LS_CTL_USAGE, "'%s' is no name of a site", name);
+        code = ls_ctl_fail(LS_CTL_USAGE, "'%s' is not a valid site name", name);
     } else {
         s->name = ls_site_name(s->site);
         s->timeout_us = timeout_us;

@@ -298,7 +298,9 @@ static enum ls_rc check_table(struct ls_undo_plan *p, struct ls_undo_table *t,
     if (strncmp(kind, "SEQUENCE", strlen("SEQUENCE")) == 0) {
         t->taken = false; /* as with a rollback, its numbers stay used */
     } else if (strcmp(kind, "BASE TABLE in InnoDB") != 0) {
-        ls_undo_refuse(p, "%s.%s is no plain InnoDB table, but %s", t->db, t->name, kind);
+        ls_undo_refuse(
+            p, "%s.%s is not an ordinary InnoDB table (it is %s), so its rows cannot be undone",
+            t->db, t->name, kind);
     } else if (lacks_column(t)) {
         ls_undo_refuse(p,
                        "The log has only some columns of the rows of %s.%s, because "
@@ -307,7 +309,7 @@ static enum ls_rc check_table(struct ls_undo_plan *p, struct ls_undo_table *t,
     } else if (lacks_zoned_value(t)) {
         ls_undo_refuse(p,
                        "The old values of the STORED generated columns of %s.%s may depend on the "
-                       "writer's time zone, which the log lacks",
+                       "time zone of the client that wrote them, which is not in the log",
                        t->db, t->name);
     } else if (columns->count > t->column_count) { /* a hash index has a hidden one */
         ls_undo_refuse(p, "%s.%s has other columns on %s than in the log", t->db, t->name, n->name);
@@ -348,7 +350,7 @@ enum ls_rc ls_undo_check_ddl(struct ls_undo_plan *p, struct ls_schema *schema, s
 
             if (t->taken && ls_words_may_change(&s->sql, t->db, t->name)) {
                 ls_undo_refuse(p,
-                               "DDL has named %s.%s during the undo, at seqno %" PRId64
+                               "DDL may have changed %s.%s during the undo, at seqno %" PRId64
                                ". Run the undo again",
                                t->db, t->name, s->seqno);
             }

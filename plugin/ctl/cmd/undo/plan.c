@@ -389,7 +389,8 @@ enum ls_rc ls_undo_plan_read(struct ls_undo_plan *p, const struct ls_source *sou
     if (rc == LS_E_NOTFOUND && h.seqno < p->last) {
         ls_undo_refuse(p, "The log in %s does not reach seqno %" PRId64, h.files.dir, p->last);
     } else if (rc == LS_E_NOTFOUND && p->table_count == 0 && !ls_undo_is_refused(p)) {
-        ls_undo_refuse(p, "No committed transaction there changes rows. See 'lockstepctl log'");
+        ls_undo_refuse(
+            p, "No committed transaction at those seqnos changes rows. See 'lockstepctl log'");
     } else if (rc == LS_E_NOTFOUND && !ls_undo_is_refused(p)) {
         check_patterns(p);
     }

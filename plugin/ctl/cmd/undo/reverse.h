@@ -7,7 +7,8 @@
 #include "plugin/ctl/cmd/undo/plan.h"
 
 #define LS_UNDO_DEADLOCK_HINT                                                                      \
-    ". Run the undo again, on the node that takes the writes: clients there wait for it"
+    ". Run the undo again, on the node that takes the writes, where clients wait for its row "     \
+    "locks instead of conflicting with it"
 
 /* Rows that are in the way go to conflicts.h, and the server's errors to the plan's refusals.
  * reader is a second connection to the node. */

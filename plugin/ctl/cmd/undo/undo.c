@@ -202,7 +202,7 @@ static enum ls_ctl_exit undo(struct undo *u)
         return ls_ctl_fail(LS_CTL_FAILED, "%s: %s", u->reader->name, u->reader->error);
     }
     if (u->reader->provider != LS_CTL_LOCKSTEP || !ls_ctl_is_synced(u->reader)) {
-        return ls_ctl_fail(LS_CTL_REFUSED, "%s is no Synced node of Lockstep. Use another node",
+        return ls_ctl_fail(LS_CTL_REFUSED, "%s is not a Synced Lockstep node. Use another node",
                            u->reader->name);
     }
     u->reader->timeout_us = CHECK_TIMEOUT_US;
@@ -235,7 +235,8 @@ static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
 
     if (!ls_seqnos_parse(arguments->items[0], &u.plan.first, &u.plan.last) ||
         u.plan.last == INT64_MAX) {
-        return ls_ctl_fail(LS_CTL_USAGE, "'%s' is no seqno or range. Write N or FIRST-LAST",
+        return ls_ctl_fail(LS_CTL_USAGE,
+                           "'%s' is not a seqno or a range of seqnos. Write N or FIRST-LAST",
                            arguments->items[0]);
     }
     if (u.plan.first != u.plan.last && tables.count == 0) {

@@ -23,7 +23,8 @@
 #define UNHEARD_US 3000000 /* then a node without the record takes a build for over */
 #define CANCEL_US 5000000
 #define LACKS_SPACE                                                                                \
-    "is nearly full. Make room for a second copy of the table, and repeat the statement"
+    "is nearly full. Free enough disk space for a second copy of the table, and repeat the "       \
+    "statement"
 
 /* ---- the list ---- */
 

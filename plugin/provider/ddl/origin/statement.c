@@ -224,13 +224,13 @@ static void fail_waiting(enum ls_ddl_next fate, int64_t waiter)
                                     ? "was already replicated, and is executed on all nodes"
                                     : "was already replicated, and may be executed on all nodes");
     }
-    ls_ddl_fail(fate == LS_NEXT_SKIP
-                    ? "Killed while it waited for its turn. No node executes the statement"
-                : fate == LS_NEXT_EXECUTE
-                    ? "Killed while it waited for its turn. The statement was already "
-                      "replicated: all nodes execute it, this one too"
-                    : "Killed while it waited for its turn. The statement was already "
-                      "replicated: all nodes may execute it");
+    ls_ddl_fail(
+        fate == LS_NEXT_SKIP
+            ? "Killed while it waited for earlier write-sets. No node executes the statement"
+        : fate == LS_NEXT_EXECUTE ? "Killed while it waited for earlier write-sets. The statement "
+                                    "was already replicated: all nodes execute it, this one too"
+                                  : "Killed while it waited for earlier write-sets. The statement "
+                                    "was already replicated: all nodes may execute it");
 }
 
 /* The server kills a lock's holder only when an applier asks for the lock. It misses a session that
@@ -272,10 +272,10 @@ static bool await_earlier(struct ls_provider *p, int64_t upto, const struct ls_t
                                 ? drive(p, toi->seqno, (struct ls_ddl_event){.type = LS_DDL_YIELD})
                                 : LS_NEXT_SKIP;
     if (fate == LS_NEXT_EXECUTE) {
-        ls_info(
-            "The client of the DDL statement with seqno %lld was killed while it waited for its "
-            "turn. The statement was already replicated: an applier executes it, as on all nodes",
-            (long long)toi->seqno);
+        ls_info("The client of the DDL statement with seqno %lld was killed while the statement "
+                "waited for earlier write-sets. The statement was already replicated: an applier "
+                "executes it, as on all nodes",
+                (long long)toi->seqno);
     }
     if (ls_origin_build_returning() != NULL && fate == LS_NEXT_SKIP) {
         if (ls_origin_build_may_finish(false)) { /* else it has set the error */
@@ -306,7 +306,7 @@ static void count_withdrawal(struct ls_ddl_request *r)
 {
     if (++r->withdrawals == LS_DDL_ATTEMPTS) {
         ls_info("The DDL statement of connection %llu cannot begin while this node lags so far "
-                "behind the others. It keeps trying",
+                "behind the other nodes. This node keeps retrying it",
                 (unsigned long long)ls_server_connection_id());
     }
 }
@@ -364,7 +364,7 @@ static wsrep_status_t enter(struct ls_provider *p, struct ls_ddl_request *r, str
      * (wsrep_ignore_apply_errors). The last step of a build can still retreat. */
     if (r->in.first == 0 && ls_server_forget_kill()) {
         ls_info("Ignoring KILL for the DDL statement with seqno %lld: it was already replicated, "
-                "so this node executes it like all others",
+                "so this node executes it, as all other nodes do",
                 (long long)toi->seqno);
     }
     return WSREP_OK;
@@ -551,8 +551,8 @@ static bool vote(struct ls_provider *p, const struct ls_ddl_request *r,
     }
     const bool must_repeat = ls_votes_settle(p, &f) == LS_STEP_REPEAT;
     if (must_repeat) {
-        ls_warn("The DDL statement with seqno %lld has failed on this node for a local reason, and "
-                "has come further on other nodes. This node executes it again, and closes its "
+        ls_warn("The DDL statement with seqno %lld has failed on this node for a local reason, but "
+                "other nodes have executed more of it. This node executes it again, and closes its "
                 "client's connection",
                 (long long)f.seqno);
     }

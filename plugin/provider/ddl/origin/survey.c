@@ -120,7 +120,7 @@ const struct ls_survey_result *ls_survey_run(struct ls_provider *p,
     }
     ls_survey_end(p);
     if (ls_replica_is(p)) {
-        give_up(s, "a replica cannot have the nodes compare it", "Run the statement on a voter");
+        give_up(s, "a replica cannot ask the nodes to compare it", "Run the statement on a voter");
         return &s->result;
     }
     s->question = (struct ls_survey){.kind = LS_SURVEY_ASK,
@@ -131,7 +131,7 @@ const struct ls_survey_result *ls_survey_run(struct ls_provider *p,
     ls_text_copy(s->question.table.name, LS_SURVEY_NAME_SIZE, q->table.table);
     ls_server_wait_begin();
     for (int i = 0; i < QUESTIONS_MAX && !ask(p, outer, q->is_replicated); i++) {
-        give_up(s, "it is written whenever the nodes compare it", "Stop its writers");
+        give_up(s, "it was written to during each attempt to compare it", "Stop its writers");
     }
     ls_server_wait_end();
     return &s->result;

@@ -202,8 +202,8 @@ static enum unsafety explain_unread(const struct ls_table_name *n, unsigned erro
         snprintf(reason, LS_DDL_TEXT_SIZE,
                  "Whether all nodes would get the same rows depends on table " TABLE ", which %s "
                  "(error %u). Make the change with `lockstepctl alter`",
-                 n->db, n->table, stuck ? "is in use whenever it is to be read" : "cannot be read",
-                 error);
+                 n->db, n->table,
+                 stuck ? "was in use at each attempt to read it" : "cannot be read", error);
     }
     return stuck ? UNSAFE_IF_STUCK : UNSAFE;
 }

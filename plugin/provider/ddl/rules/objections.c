@@ -254,8 +254,8 @@ struct ls_ddl_plan ls_ddl_judge(const struct ls_ddl_objections *o)
 
         REFUSE(o->cannot_share_event,
                REFUSED "This node cannot share an event as cluster.transparent does: its "
-                       "server " LACKS ". Use another node, or turn the switch off, drop the event "
-                       "and create it again"),
+                       "server " LACKS ". Use another node, or turn cluster.transparent off, drop "
+                       "the event and create it again"),
         REFUSE(o->cannot_convert && o->forbids_engines,
                REFUSED "cluster.other_engines=refuse forbids a new MyISAM, Aria or MEMORY table. "
                        "Use ENGINE=InnoDB"),

@@ -53,8 +53,8 @@ static void *back_up_context(struct ls_server_context *context, void *thd)
     context->functions = context_functions;
     if (!atomic_load(&gate)->claim()) {
         ls_symbols.report_error(LS_ER_UNKNOWN_ERROR, "%s", LS_ME_FATAL,
-                                "This occurrence does not run here: another node has claimed it, "
-                                "or this node could not commit its claim");
+                                "This run of the event is skipped on this node: another node has "
+                                "claimed it, or this node could not commit its claim to it");
     }
     return ((void *(*)(struct ls_server_context *, void *))context_functions[0])(context, thd);
 }

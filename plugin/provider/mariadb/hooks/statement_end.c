@@ -14,8 +14,9 @@
 #include <string.h>
 
 static const char not_run[] = LS_REPLAYED_NOT_RUN;
-static const char program_ended[] = "The open transaction was committed, but a conflict has ended "
-                                    "the stored program there. Its rest has not run";
+static const char program_ended[] =
+    "The open transaction was committed, but a conflict has ended the stored program at that "
+    "commit. The program's remaining statements were not executed";
 
 /* The last transaction of this thread that had to be replayed. */
 static thread_local struct {

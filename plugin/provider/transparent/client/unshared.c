@@ -18,7 +18,7 @@ constexpr size_t TEXT_SIZE = 512; /* the server cuts an error there */
 static const char sequence_refusal[] =
     "Refused, and this transaction cannot commit. This node's server lacks a patch to reserve the "
     "values of a sequence under cluster.transparent, so they could repeat (see lockstepctl "
-    "status). Use the sequence on another node, or turn the switch off";
+    "status). Use the sequence on another node, or turn cluster.transparent off";
 
 /* Whether this node lacks the hook for ids and another member may have it. This node then counts in
  * steps with an offset of its own, which keeps ids apart only among nodes that all do. */
@@ -96,7 +96,7 @@ const char *ls_unshared_ids_refusal(struct ls_provider *p, const struct ls_trx *
              "Rolled back, and no node has changed. No index keeps this table's AUTO_INCREMENT "
              "unique, and %.64s can generate the same ids under cluster.transparent. This node's "
              "server lacks a patch to prevent that (see lockstepctl status). Insert on that node, "
-             "or turn the switch off",
+             "or turn cluster.transparent off",
              is_member ? name : "another node");
     return text;
 }

@@ -59,15 +59,15 @@ static void note(struct ls_provider *p, int64_t before, int64_t since)
         ls_info("cluster.transparent is %s", since != 0 ? "on" : "off");
     }
     if (before < 0 && given && asked != (since != 0)) {
-        ls_warn("wsrep_provider_options has cluster.transparent=%s, which only a new cluster "
-                "takes. This cluster has it %s. To change that, run 'lockstepctl set "
-                "cluster.transparent=%s'",
+        ls_warn("wsrep_provider_options has cluster.transparent=%s, which applies only when a new "
+                "cluster is bootstrapped. This cluster has it %s. To change that, run 'lockstepctl "
+                "set cluster.transparent=%s'",
                 asked ? "yes" : "no", asked ? "off" : "on", asked ? "yes" : "no");
     }
     if (since != 0 && ls_node_abilities_lack(LS_ABILITIES_OF_SWITCH)) {
-        ls_warn("cluster.transparent is on, but this node's server lacks patches for it, so parts "
-                "of it do not hold here. 'lockstepctl status' names them. Send clients to another "
-                "node, or run 'lockstepctl set cluster.transparent=no'");
+        ls_warn("cluster.transparent is on, but this node's server lacks patches for it, so some "
+                "of its guarantees do not apply here. 'lockstepctl status' names them. Send "
+                "clients to another node, or run 'lockstepctl set cluster.transparent=no'");
     }
 }
 

@@ -64,12 +64,12 @@ static void close_connection(const char *why)
     snprintf(statement, sizeof(statement), "KILL CONNECTION %lu", ls_server_connection_id());
     const unsigned error = ls_local_sql_ask(statement, LS_HURRIED, NULL, NULL);
     if (error == 0) {
-        ls_info(
-            "Connection %lu is closed: %s, and without patches (server.patches) it would get OK",
-            ls_server_connection_id(), why);
+        ls_info("Connection %lu is closed: %s, and without patches (server.patches) the server "
+                "would wrongly report success to the client",
+                ls_server_connection_id(), why);
     } else {
-        ls_error_log("Connection %lu gets OK, although %s: it cannot be closed (error %u). Check "
-                     "the rows of that client",
+        ls_error_log("Connection %lu is wrongly told of success, although %s. Closing the "
+                     "connection has failed (error %u). Check the rows that this client wrote",
                      ls_server_connection_id(), why, error);
     }
 }

@@ -25,7 +25,8 @@ void ls_plain_answers_replayed(void);
     "The open transaction was committed, but a conflict has kept the rest of this statement from " \
     "running. Repeat only this statement"
 #define LS_REPLAYED_NO_RESULT                                                                      \
-    "The statement was committed, but a conflict has cost it its result. Do not repeat it"
+    "The statement was committed, but its result set was lost because of a conflict with another " \
+    "node. Do not repeat it"
 
 /* Whether the statement at this verb does nothing after the commit of its session's transaction.
  * `chains`: completion_type is CHAIN. */
