@@ -58,6 +58,7 @@
 #define LS_SQLCOM_SELECT 0
 #define LS_SQLCOM_CREATE_TABLE 1
 #define LS_SQLCOM_INSERT 5
+#define LS_SQLCOM_SET_OPTION 31
 #define LS_SQLCOM_REPLACE 40
 #define LS_TL_WRITE_ALLOW_WRITE 7 /* the first thr_lock_type that writes */
 #define LS_SQLCOM_SHOW_STATUS 16

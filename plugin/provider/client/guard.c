@@ -26,6 +26,7 @@
 #include "plugin/provider/order/trx.h"
 #include "plugin/provider/transparent/engine_choice.h"
 #include "plugin/records/guard_events.h"
+#include "plugin/sql/assignments.h"
 #include "plugin/sql/command.h"
 #include "plugin/sql/engines.h"
 #include "plugin/sql/local_writes.h"
@@ -53,6 +54,12 @@ static const char with_settings[] =
            "innodb_compression_default. " IN_TWO_STEPS;
 static const char writes_others[] =
     CANNOT "a CREATE TABLE ... SELECT that locks another table for writing. " IN_TWO_STEPS;
+static const char reads_for_set[] =
+    CANNOT "the transaction of a SET that uses a table and changes autocommit. Set autocommit in a "
+           "statement of its own";
+static const char writes_for_call[] =
+    CANNOT "what a function writes for this CALL, whose procedure was called with such a function "
+           "too. Call the function in a SET first";
 
 static struct ls_provider *_Atomic served;
 /* The table that this thread has created last, outside the cluster's order. */
@@ -237,6 +244,43 @@ static void check_replacement(struct ls_provider *p, const char *db, const char 
     free(s.memory);
 }
 
+/* ---- transactions that begin or end inside a statement ---- */
+
+static void note_autocommit(void *found, const struct ls_lexer *name,
+                            enum ls_assignment_scope scope)
+{
+    *(bool *)found |= scope == LS_SET_SESSION && ls_lexer_is(name, "autocommit");
+}
+
+/* InnoDB would take no part in the transaction that such a SET leaves open, so only the other nodes
+ * would commit its rows. The server reads its own tables, as for a time zone, in another one. */
+static bool begins_in_set(const char *db, const char *table)
+{
+    bool found = false;
+
+    if (!ls_session_sets_variables() || strcmp(db, "mysql") == 0 ||
+        (traits_of(db, table) & LS_TRAIT_INNODB) == 0) {
+        return false;
+    }
+    const struct statement s = read_statement();
+    ls_assignments_each(&s.text, true, note_autocommit, &found);
+    free(s.memory);
+    return found;
+}
+
+/* The server commits a CALL's arguments without ending their wsrep transaction, and would go on in
+ * that. Only a procedure's statement locks a table while another statement is writing. */
+static bool goes_on_in_call(unsigned long long query_id)
+{
+    if (writing.query_id == 0 || writing.query_id == query_id) {
+        return false;
+    }
+    const struct statement s = read_statement();
+    const bool calls = ls_lexer_is(&s.head.at_verb, "CALL");
+    free(s.memory);
+    return calls;
+}
+
 /* ---- the events ---- */
 
 /* The server also locks tables of its own in that statement, and releases them at once. */
@@ -273,6 +317,10 @@ static void locks(const char *user, const char *db, const char *table, bool writ
         ls_guarded_session_stop(outside);
         return;
     }
+    if (p != NULL && begins_in_set(db, table) && ls_guarded_session_is_client(user)) {
+        ls_guarded_session_stop(reads_for_set);
+        return;
+    }
     note_held(db, table, query_id);
     if (p != NULL && !writes && ls_changed_settings_concern_reads() &&
         ls_guarded_session_has_client()) {
@@ -292,6 +340,10 @@ static void locks(const char *user, const char *db, const char *table, bool writ
         note_source(db, table, query_id);
     }
     if (!writes || ls_server_is_killed()) {
+        return;
+    }
+    if (goes_on_in_call(query_id)) {
+        ls_guarded_session_stop(writes_for_call);
         return;
     }
     writing = (struct writing){.query_id = query_id};

@@ -177,11 +177,21 @@ enum ls_command ls_session_command(void)
 }
 
 /* Every series has the same number for it, so a node without patches knows this one command. */
-bool ls_session_creates_table(void)
+static bool has_command(int number)
 {
     void *connection = ls_symbols.command_kind != NULL ? ls_server_connection() : NULL;
 
-    return connection != NULL && ls_symbols.command_kind(connection) == LS_SQLCOM_CREATE_TABLE;
+    return connection != NULL && ls_symbols.command_kind(connection) == number;
+}
+
+bool ls_session_creates_table(void)
+{
+    return has_command(LS_SQLCOM_CREATE_TABLE);
+}
+
+bool ls_session_sets_variables(void)
+{
+    return has_command(LS_SQLCOM_SET_OPTION);
 }
 
 bool ls_session_creates_sequence(void)

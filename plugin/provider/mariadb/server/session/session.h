@@ -20,6 +20,8 @@ bool ls_session_shows_command(void);
 enum ls_command ls_session_command(void);
 /* Whether that is CREATE TABLE. False if it cannot be read from this server. */
 bool ls_session_creates_table(void);
+/* Whether it is SET. */
+bool ls_session_sets_variables(void);
 /* Whether @@in_transaction is set. False if it cannot be read from this server. */
 bool ls_session_is_in_transaction(void);
 /* Whether it is CREATE SEQUENCE. */
