@@ -116,6 +116,7 @@ static size_t pack(const struct ls_report *r, uint8_t *body, size_t room)
     m.hooks = r->hooks;
     m.patches = r->patches;
     m.abilities = r->abilities;
+    m.server_release = r->server_release;
     m.job = bytes_of(r->job, r->job_size);
     m.excerpt = bytes_of(r->excerpt, r->excerpt_size);
     LS_ASSERT(lockstep__report__get_packed_size(&m) <= room);
@@ -221,6 +222,7 @@ static bool unpack(const uint8_t *body, size_t size, struct ls_report *out,
     out->hooks = as_u8(m->hooks);
     out->patches = as_u8(m->patches);
     out->abilities = m->abilities;
+    out->server_release = m->server_release;
     out->job_size = keep_text(m->job.data, m->job.len, texts->job, sizeof(texts->job), &out->job);
     out->excerpt_size = keep_text(m->excerpt.data, m->excerpt.len, texts->excerpt,
                                   sizeof(texts->excerpt), &out->excerpt);

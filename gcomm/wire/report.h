@@ -77,7 +77,8 @@ struct ls_report {
     uint8_t hooks;   /* enum ls_report_hooks */
     uint8_t patches; /* enum ls_report_patching, or a later release's value */
     uint32_t abilities;
-    const char *excerpt; /* as the job, and below LS_REPORT_EXCERPT_SIZE */
+    uint32_t server_release; /* such as 101119; 0: unknown */
+    const char *excerpt;     /* as the job, and below LS_REPORT_EXCERPT_SIZE */
     size_t excerpt_size;
 };
 

@@ -146,6 +146,11 @@ bool ls_sql_is_built_in(const struct ls_lexer *name)
     return look_up(name).traits != 0 || ls_lexer_is(name, pure);
 }
 
+bool ls_sql_is_known_function(const struct ls_lexer *name)
+{
+    return name->kind == LS_SQL_WORD && (look_up(name).traits != 0 || is_pure(name));
+}
+
 /* `s` is at the opening parenthesis. */
 static bool has_second_argument(struct ls_lexer s)
 {

@@ -39,5 +39,7 @@ struct ls_sql_function ls_sql_call_at(const struct ls_lexer *s);
 
 /* Whether this word is the whole name of a function that is listed as the server's own. */
 bool ls_sql_is_built_in(const struct ls_lexer *name);
+/* Whether this word names such a function, or one of a family such as JSON's. */
+bool ls_sql_is_known_function(const struct ls_lexer *name);
 
 #endif

@@ -72,6 +72,15 @@ bool ls_local_write_is_refused(const char *db, const char *table, bool by_dml)
     return role != OF_NODE && (role != OF_OBJECTS || by_dml);
 }
 
+bool ls_local_write_differs_by_series(const char *db, const char *table)
+{
+    const enum role role = role_of(db, table);
+
+    return role != OF_USER && role != OF_ZONES && strcmp(table, "global_priv") != 0 &&
+           strcmp(table, "user") != 0 && strcmp(table, "roles_mapping") != 0 &&
+           strcmp(table, "proxies_priv") != 0;
+}
+
 static const char *advice_for(enum role role)
 {
     if (role == OF_USER) {
@@ -91,10 +100,14 @@ static const char *advice_for(enum role role)
 void ls_local_write_word(const char *db, const char *table, enum ls_local_write_kind kind,
                          char out[LS_LOCAL_WRITE_TEXT_SIZE])
 {
-    snprintf(out, LS_LOCAL_WRITE_TEXT_SIZE, "Table '%.100s.%.100s' is not in InnoDB, so %s. %s", db,
-             table,
+    snprintf(out, LS_LOCAL_WRITE_TEXT_SIZE, "Table '%.100s.%.100s' is not in InnoDB, so %s. %s%s",
+             db, table,
              kind == LS_LOCAL_WRITE_ROWS
                  ? "the other nodes would not get this write"
                  : "its rows were kept: the cluster would refuse to load them again",
+             strcmp(db, "mysql") == 0
+                 ? "Only a node with patches replicates writes to it, and only those of a client's "
+                   "own INSERT, REPLACE, UPDATE or DELETE. "
+                 : "",
              advice_for(role_of(db, table)));
 }

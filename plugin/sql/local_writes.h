@@ -13,6 +13,9 @@ bool ls_local_write_engine_keeps_rows(const char *engine);
  * INSERT, UPDATE or the like, and none that the server carries out in a table of its own. */
 bool ls_local_write_is_refused(const char *db, const char *table, bool by_dml);
 
+/* Whether two series of MariaDB may give this table of the server different columns or rows. */
+bool ls_local_write_differs_by_series(const char *db, const char *table);
+
 enum ls_local_write_kind {
     LS_LOCAL_WRITE_ROWS,
     LS_LOCAL_WRITE_EMPTYING, /* TRUNCATE, or a DROP that a refill would follow */

@@ -138,7 +138,7 @@ const char *ls_sql_find_unrepeatable(const struct ls_sql_text *text,
 {
     bool is_ordered = false;
 
-    for (struct ls_lexer s = ls_statement_parse(text).at_verb; s.size > 0; ls_lexer_next(&s)) {
+    for (struct ls_lexer s = ls_statement_parse(text).body; s.size > 0; ls_lexer_next(&s)) {
         const struct ls_lexer name = ls_lexer_bare(&s), next = ls_lexer_peek(&s);
         const char *call = find_in_call(&s, given);
 

@@ -322,6 +322,26 @@ struct ls_passwords ls_passwords_find(const struct ls_sql_text *text, const char
     return s.found;
 }
 
+struct ls_passwords ls_passwords_find_calls(const struct ls_sql_text *text, const char *collation)
+{
+    char *masked = mask(text, collation);
+    const struct ls_sql_text readable = {masked, text->len, text->sql_mode};
+    struct scan s = {
+        .original = text->at, .masked = masked, .at = ls_statement_parse(&readable).body};
+
+    for (; ls_lexer_seek(&s.at, "PASSWORD ( ? )|OLD_PASSWORD ( ? )"); ls_lexer_next(&s.at)) {
+        const struct ls_lexer open = ls_lexer_peek(&s.at), argument = ls_lexer_peek(&open);
+        const bool is_column = *argument.at == '"' && (text->sql_mode & LS_MODE_ANSI_QUOTES) != 0;
+
+        if (!is_column) {
+            (void)take_call(&s,
+                            ls_lexer_is(&s.at, "PASSWORD") ? LS_PASSWORD_SET : LS_PASSWORD_SET_OLD);
+        }
+    }
+    free(masked);
+    return s.found;
+}
+
 void ls_passwords_free(struct ls_passwords *all)
 {
     for (size_t i = 0; i < all->count; i++) {

@@ -63,6 +63,8 @@ struct ls_passwords {
 /* collation: the name of the client's, which tells whether a character can end like a quote or a
  * backslash. */
 struct ls_passwords ls_passwords_find(const struct ls_sql_text *text, const char *collation);
+/* Finds only the calls of PASSWORD() and OLD_PASSWORD() with a plain string, as DML has them. */
+struct ls_passwords ls_passwords_find_calls(const struct ls_sql_text *text, const char *collation);
 void ls_passwords_free(struct ls_passwords *all);
 
 /* Whether a hash reads alike between quotes in any session. */

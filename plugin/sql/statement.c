@@ -168,13 +168,11 @@ bool ls_sql_is_on_proxies(const struct ls_sql_text *text)
 bool ls_sql_needs_session(const struct ls_sql_text *text)
 {
     const struct ls_statement st = ls_statement_parse(text);
-    const bool is_schedule = st.target == LS_ON_EVENT && ls_lexer_is(&st.body, "ON SCHEDULE");
 
-    if (!is_schedule && !ls_lexer_is(&st.at_verb, "INSERT|REPLACE|UPDATE|DELETE|WITH")) {
+    if (st.target != LS_ON_EVENT || !ls_lexer_is(&st.body, "ON SCHEDULE")) {
         return false;
     }
-    for (struct ls_lexer s = st.body; s.size > 0 && !(is_schedule && ls_lexer_is(&s, "DO"));
-         ls_lexer_next(&s)) {
+    for (struct ls_lexer s = st.body; s.size > 0 && !ls_lexer_is(&s, "DO"); ls_lexer_next(&s)) {
         if (ls_lexer_is_parameter(&s) ||
             (ls_sql_call_at(&s).traits & (LS_FN_UNREPEATABLE | LS_FN_SEEDED)) != 0) {
             return true;

@@ -89,7 +89,7 @@ bool ls_sql_is_on_accounts(const struct ls_sql_text *text);
 /* Whether it is GRANT PROXY or REVOKE PROXY. */
 bool ls_sql_is_on_proxies(const struct ls_sql_text *text);
 
-/* Whether DML, or the schedule of an event, reads a variable or calls a function whose value an
+/* Whether the schedule of an event reads a variable or calls a function whose value an
  * applier cannot have. */
 bool ls_sql_needs_session(const struct ls_sql_text *text);
 

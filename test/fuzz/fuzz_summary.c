@@ -15,6 +15,7 @@
 #include "plugin/sql/event_clauses.h"
 #include "plugin/sql/ignored_keys.h"
 #include "plugin/sql/misread.h"
+#include "plugin/sql/ordered_writes.h"
 #include "plugin/sql/rewrite.h"
 #include "plugin/sql/statement.h"
 #include "plugin/sql/traceless.h"
@@ -96,6 +97,9 @@ static void read_clauses(const uint8_t *data, size_t size)
     (void)ls_sql_swaps_tablespace(&text);
     (void)ls_sql_find_unrepeatable(&text, &(struct ls_sql_context){});
     (void)ls_sql_needs_session(&text);
+    (void)ls_ordered_write_find_unrepeatable(&text, true);
+    (void)ls_ordered_write_depends_on_order(&text, ls_ordered_write_has_one_target(&text));
+    (void)ls_ordered_write_uses_event_state(&text);
     (void)ls_buildable_of(&text);
     (void)ls_build_report_decode(data, size, &(struct ls_build_report){});
     LS_ASSERT(ls_row_count((struct ls_piece){data, size}, "shop", "orders") <= size);

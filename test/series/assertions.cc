@@ -410,6 +410,15 @@ INLINE void check_objects()
     FIELD_FROM(ls_server_diagnostics, affected_rows, Diagnostics_area, m_affected_rows, after_message);
     FIELD_FROM(ls_server_diagnostics, status, Diagnostics_area, m_status, after_message);
     PLACE(ls_server_diagnostics, flags, bulk_flag == AT(ls_server_diagnostics, flags[1]) ? bulk_flag - 4 : bulk_flag);
+    FIELD(ls_server_hash, get_key, HASH, get_key);
+    FIELD(ls_server_hash, free, HASH, free);
+    FIELD(ls_server_user_variable, type, user_var_entry, m_type_handler);
+    FIELD(ls_server_user_variable, collation, user_var_entry, m_charset);
+    FIELD(ls_server_user_variable, name, user_var_entry, name);
+    FIELD(ls_server_user_variable, value, user_var_entry, value);
+    FIELD(ls_server_user_variable, size, user_var_entry, length);
+    FIELD(ls_server_decimal, whole, decimal_t, intg);
+    FIELD(ls_server_decimal, fraction, decimal_t, frac);
     VIRTUAL(ls_parsed, LEX);
     FIELD(ls_parsed, command, LEX, sql_command);
     FIELD(ls_parsed, table, LEX, query_tables);

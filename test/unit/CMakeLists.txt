@@ -154,6 +154,7 @@ ls_test(test_existing_rows SOURCES provider/test_existing_rows.c LINK ls_provide
 ls_test(test_lock_releases SOURCES sql/test_lock_releases.c LINK ls_provider PkgConfig::CMOCKA)
 ls_test(test_traceless SOURCES sql/test_traceless.c LINK ls_provider PkgConfig::CMOCKA)
 ls_test(test_engines SOURCES sql/test_engines.c LINK ls_sql PkgConfig::CMOCKA)
+ls_test(test_ordered_writes SOURCES sql/test_ordered_writes.c LINK ls_sql PkgConfig::CMOCKA)
 ls_test(test_local_writes SOURCES sql/test_local_writes.c LINK ls_sql PkgConfig::CMOCKA)
 ls_test(test_event_rule SOURCES provider/test_event_rule.c LINK ls_provider PkgConfig::CMOCKA)
 ls_test(test_clauses SOURCES sql/test_clauses.c LINK ls_provider PkgConfig::CMOCKA)

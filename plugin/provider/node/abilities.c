@@ -3,6 +3,7 @@
 #include "plugin/provider/node/abilities.h"
 
 #include "plugin/provider/mariadb/abilities.h"
+#include "plugin/provider/mariadb/server/abi/series.h"
 #include "plugin/provider/mariadb/server/abi/server.h"
 #include "plugin/provider/mariadb/server/transparent/id_step.h"
 #include "plugin/provider/node/node.h"
@@ -24,6 +25,7 @@ bool ls_node_abilities_lack(unsigned abilities)
 
 void ls_node_abilities_report(const struct ls_provider *p, struct ls_report *out)
 {
+    out->server_release = ls_series_release();
     out->patches = (uint8_t)p->compat.patches;
     if (atomic_load(&p->state.storage_up)) {
         out->abilities = ls_abilities_of_server() | (ls_id_step_is_one() ? 0 : LS_COUNTS_IN_STEPS);
@@ -103,6 +105,30 @@ bool ls_node_abilities_find_lacking(struct ls_provider *p, unsigned abilities,
         ls_server_wait_end();
     }
     return false;
+}
+
+bool ls_node_abilities_find_other_series(struct ls_provider *p, char name[LS_NAME_SIZE])
+{
+    struct ls_member_reports *reports = read_reports(p);
+    const struct ls_config *c = &p->cluster.config;
+    bool is_found = false;
+
+    ls_mutex_lock(&p->lock);
+    for (const struct ls_member_report *k = reports->others; k < reports->others + reports->count;
+         k++) {
+        const unsigned series = k->report.server_release / 100;
+
+        for (uint32_t i = 0; series != 0 && series != ls_series_release() / 100 && i < c->count;
+             i++) {
+            if (ls_uuid_equal(&k->id, &c->members[i].id)) {
+                ls_text_copy(name, LS_NAME_SIZE, c->members[i].name);
+                is_found = true;
+            }
+        }
+    }
+    ls_mutex_unlock(&p->lock);
+    free(reports);
+    return is_found;
 }
 
 /* Finds another voter that has exactly `wanted` among these bits. unknown: whether one counts that

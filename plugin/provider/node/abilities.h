@@ -28,6 +28,8 @@ bool ls_node_abilities_find_able(struct ls_provider *p, enum ls_ability ability,
 /* Finds one that has reported that it lacks the ability. */
 bool ls_node_abilities_find_unable(struct ls_provider *p, enum ls_ability ability,
                                    char name[LS_NAME_SIZE]);
+/* Finds another member that has reported another series of MariaDB than this node's. */
+bool ls_node_abilities_find_other_series(struct ls_provider *p, char name[LS_NAME_SIZE]);
 /* Whether another voter with complete data has not reported its abilities. */
 bool ls_node_abilities_await_report(struct ls_provider *p);
 /* Whether another voter may be generating consecutive ids now. */

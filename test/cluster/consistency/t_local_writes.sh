@@ -54,15 +54,10 @@ expect "temporary tables, logs, statistics and routines are written" on 1 "
     SET GLOBAL log_output = 'TABLE', general_log = 1; DO 'logged'; SET GLOBAL general_log = 0; DELETE FROM mysql.table_stats;
     CREATE PROCEDURE p() DO 1; $recomment; ALTER TABLE Aria ADD KEY (id), ALGORITHM=COPY"
 expect_same "  as they should be" "1 new" "$(on 1 "SELECT COUNT(*) FROM mysql.general_log WHERE argument = 'DO ''logged'''") $(on 2 "SELECT comment FROM mysql.proc WHERE name = 'p'")"
-expect "a direct write to the time zones is refused" fails "INSERT INTO mysql.time_zone VALUES (9, 'N')" mariadb-tzinfo-to-sql
-expect "  and their script works" eval "mariadb-tzinfo-to-sql /usr/share/zoneinfo/Arctic | client 1 mysql"
+expect "the script for time zones works" eval "mariadb-tzinfo-to-sql /usr/share/zoneinfo/Arctic | client 1 mysql"
 expect_same "  for both nodes" "13/13" "$(both "SELECT HOUR(CONVERT_TZ('2020-01-01 12:00', '+00:00', 'Longyearbyen'))")"
 
-must sql 1 "CREATE USER root@remote$IDENTIFIED, plain@localhost$IDENTIFIED; GRANT ALL ON t.* TO plain@localhost"
-for statement in "DELETE FROM mysql.global_priv WHERE User = 'root' AND Host = 'remote'" "TRUNCATE mysql.db"; do
-    expect "refused: $statement" fails "$statement" "DROP USER"
-done
-expect_same "  which then removes the account everywhere" "0/0" "$(on 1 "DROP USER root@remote" && both "SELECT COUNT(*) FROM mysql.user WHERE Host = 'remote'")"
+must sql 1 "CREATE USER plain@localhost$IDENTIFIED; GRANT ALL ON t.* TO plain@localhost"
 if [ "${PATCHES:-}" != no ]; then
     for statement in "SET wsrep_OSU_method = RSU" "SET STATEMENT wsrep_OSU_method = 1 FOR DROP TABLE i"; do
         expect "without SUPER: $statement" grep -q "^ERROR 1227 .*wsrep_OSU_method=TOI" <<<"$(client 1 --user=plain --force t <<<"$statement" 2>&1)"

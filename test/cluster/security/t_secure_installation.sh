@@ -11,8 +11,13 @@ all() { for i in 1 2 3; do on $i "$1"; done | xargs; }
 must sql 1 "CREATE USER root@remote$IDENTIFIED"
 remote() { all "SELECT COUNT(*) FROM mysql.global_priv WHERE host = 'remote'"; }
 printf '%s\n' "${MYSQL_PWD:-}" n n n y n y | (cd "$LS_WORK" && mariadb-secure-installation --socket="$(node_dir 1)/sock") >"$LS_WORK/secure" 2>&1
-expect "mariadb-secure-installation is told to use DROP USER" grep -q "ERROR 1180 .*DROP USER" "$LS_WORK/secure"
-expect_same "  and has changed no node" "1 1 1" "$(remote)"
+if [ "${PATCHES:-}" = no ]; then
+    expect "mariadb-secure-installation is told to use DROP USER" grep -q "ERROR 1180 .*DROP USER" "$LS_WORK/secure"
+    expect_same "  and has changed no node" "1 1 1" "$(remote)"
+else
+    expect_same "mariadb-secure-installation removes the account on all nodes" "0 0 0" "$(remote)"
+    must sql 1 "CREATE USER root@remote$IDENTIFIED"
+fi
 must sql 1 "SET wsrep_on = OFF; DROP USER root@remote"
 expect "repair puts no account back by majority" eval 'ctl_exits 4 1 repair --yes && ctl_said "could restore an account.*with it as --from"'
 expect_same "  so the node stays secured" "0 1 1" "$(remote)"

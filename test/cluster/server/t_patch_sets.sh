@@ -28,7 +28,7 @@ has_problems() {
 is_safe() {
     expect "  it takes rows" sql 1 "CREATE OR REPLACE DATABASE d; CREATE TABLE d.t (id SERIAL); INSERT INTO d.t VALUES (); ALTER TABLE d.t FORCE"
     expect "  and refuses to discard a tablespace on one node" refused 1180 1 "ALTER TABLE d.t DISCARD TABLESPACE"
-    expect "  and rows outside InnoDB" refused 1180 1 "INSERT INTO mysql.time_zone VALUES (9, 'N')"
+    expect "  and rows outside InnoDB" refused 1180 1 "INSERT INTO sys.sys_config (variable) VALUES ('own')"
 }
 
 must server_with hide _Z21wsrep_create_applierslb

@@ -185,23 +185,8 @@ static void test_verb_behind_with(void **state)
 static void test_what_needs_the_session(void **state)
 {
     (void)state;
-    assert_true(needs_session("INSERT INTO t VALUES (@id)"));
-    assert_true(needs_session("UPDATE t SET a = uuid ()"));
     assert_true(needs_session("CREATE DEFINER=`u`@`h` EVENT do ON SCHEDULE AT @t DO DO 1"));
     assert_true(needs_session("ALTER EVENT e ON SCHEDULE EVERY ? DAY"));
-    assert_true(needs_session("INSERT t VALUES (ENCRYPT('a'))"));
-    assert_true(needs_session("INSERT t VALUES (NEXTVAL(s))"));
-    assert_true(needs_session("INSERT t VALUES (NEXT VALUE FOR s)"));
-    assert_true(needs_session("INSERT t VALUES (LOAD_FILE('f'))"));
-    assert_true(needs_session("INSERT t VALUES (CURRENT_USER)"));
-    assert_true(needs_session("INSERT t VALUES (`rand`())"));
-    assert_true(needs_session("WITH c AS (SELECT UUID() u) UPDATE t, c SET a = u"));
-    assert_false(needs_session("WITH c AS (SELECT 1 u) UPDATE t, c SET a = u"));
-    assert_false(needs_session("REPLACE user (a) VALUES (1)"));
-    assert_false(needs_session("INSERT IGNORE version (a) VALUES (NOW())"));
-    assert_false(needs_session("INSERT next VALUE (`user`(), d.uuid())"));
-    assert_false(needs_session("UPDATE t SET a = '?' /* ? */"));
-    assert_false(needs_session("INSERT INTO user (rand) VALUES ('a@b')"));
     assert_false(needs_session("CREATE DEFINER=`u`@`h` EVENT e ON SCHEDULE EVERY 1 DAY DO DO @a"));
     assert_false(needs_session("ALTER DEFINER=`u`@`h` EVENT e DO UPDATE schedule SET a = RAND()"));
     assert_false(needs_session("CREATE VIEW v AS SELECT RAND()"));

@@ -298,4 +298,9 @@ void ls_lab_check_local_writes(struct ls_lab *l)
     ls_lab_expect(s, "CREATE TEMPORARY TABLE own ENGINE=MyISAM SELECT * FROM m", 0,
                   "a temporary table takes no rows");
     ls_lab_all_have(l, "SELECT GROUP_CONCAT(id) FROM m", "1", "the nodes differ");
+    ls_lab_do(s, "SET @id = 9999, @leaps = 'Y'\nINSERT INTO mysql.time_zone VALUES (@id, @leaps)\n"
+                 "EXECUTE IMMEDIATE 'UPDATE mysql.time_zone SET Time_zone_id = ? WHERE "
+                 "Time_zone_id = 9999' USING 9998");
+    ls_lab_all_have(l, "SELECT Use_leap_seconds FROM mysql.time_zone WHERE Time_zone_id = 9998",
+                    "Y", "a write to the mysql schema is not on all nodes");
 }

@@ -3,6 +3,7 @@
  * unsafe.c guards the server's own tables. */
 #include "plugin/provider/ddl/origin/emptying.h"
 
+#include "plugin/provider/ddl/origin/writes.h"
 #include "plugin/provider/ddl/table_facts.h"
 #include "plugin/provider/mariadb/server/abi/server.h"
 #include "plugin/provider/mariadb/server/schema/frm_file.h"
@@ -58,7 +59,7 @@ static bool takes_no_rows(const struct ls_table_name *n, char engine[LS_ENGINE_N
     }
     ls_table_facts_engine(n, engine);
     return engine[0] != '\0' && ls_local_write_engine_keeps_rows(engine) &&
-           !ls_server_replicates_engine(engine);
+           !ls_writes_are_ordered(n);
 }
 
 static bool truncates(const struct ls_statement *st)

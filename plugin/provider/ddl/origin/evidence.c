@@ -68,7 +68,7 @@ void ls_evidence_before(struct ls_provider *p, struct ls_ddl_request *r)
         f->exchanges = ls_refuse_exchanges();
     }
     f->may_be_stale = command == LS_COMMAND_CREATE_TABLE && ls_refuse_may_be_like();
-    if (r->temporary == LS_TEMPORARY_ONLY) {
+    if (r->temporary == LS_TEMPORARY_ONLY || r->write.is_preparation) {
         t->is_private = true;
         t->shared_text = ls_strdup(LS_STATEMENT_NOTHING);
     }
@@ -167,7 +167,11 @@ struct ls_ddl_ending ls_evidence_after(struct ls_provider *p, const struct ls_dd
     enum ls_refusal refusal = ls_refusal_of(e.error);
     bool held = (t->flags & LS_WS_HELD) != 0;
 
-    if (held && t->facts.command == LS_COMMAND_ROWS && ls_session_has_only_prepared()) {
+    /* Whatever its error is, the other nodes must not do with their rights what has failed here. */
+    const bool has_failed_early =
+        r->write.is_repeatable && e.error != 0 && !r->write.has_changed_rows;
+    if (held && t->facts.command == LS_COMMAND_ROWS &&
+        (has_failed_early || ls_session_has_only_prepared())) {
         e.refused = true;
         e.change = LS_EFFECT_NOTHING;
         return e;

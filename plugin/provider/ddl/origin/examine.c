@@ -125,13 +125,6 @@ static bool read_frm(const struct ls_table_name *n, struct ls_frm *out)
     return n != NULL && ls_frm_read(n->db, n->table, 0, out);
 }
 
-static bool writes_other_engine(const struct ls_ddl_request *r)
-{
-    struct ls_frm frm;
-
-    return !read_frm(ls_ddl_request_table(r, 0), &frm) || (frm.traits & LS_TRAIT_INNODB) == 0;
-}
-
 /* MariaDB 11.2 has brought both the online copy and that variable. The copy keeps the rows that a
  * partitioned table's writers roll back. */
 static bool may_copy_partitions_online(const struct ls_ddl_request *r)
@@ -176,7 +169,6 @@ static void examine_unpatched(struct ls_provider *p, struct ls_ddl_request *r,
     if (s == NULL) {
         return;
     }
-    o->unpatched.writes_other_engine = s->command == LS_COMMAND_ROWS && writes_other_engine(r);
     o->unpatched.names_own_account = ls_command_names_own_account(&r->sent.text);
     o->unpatched.sets_own_password = ls_command_sets_own_password(st) && r->query.user[0] == '\0';
     o->unpatched.holds_table_locks =
@@ -191,12 +183,12 @@ static void examine_unpatched(struct ls_provider *p, struct ls_ddl_request *r,
 }
 
 /* Only ALTER TABLE and its like can take long, and the server checks their account before that
- * work. */
+ * work. It checks the columns of a write only once it has the table's lock. */
 bool ls_examine_may_fail_late(const struct ls_ddl_request *r)
 {
     const struct ls_public_session *s = ls_public_session();
 
-    return r->passwords.found.count > 0 ||
+    return r->passwords.found.count > 0 || r->write.is_examined ||
            (s != NULL &&
             (!s->was_queried || s->has_time_limit ||
              (s->command != LS_COMMAND_ALTER_TABLE && s->command != LS_COMMAND_MAINTAIN)));

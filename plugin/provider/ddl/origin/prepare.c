@@ -7,6 +7,7 @@
 #include "plugin/provider/ddl/origin/statement.h"
 #include "plugin/provider/ddl/origin/survey.h"
 #include "plugin/provider/ddl/origin/to_innodb.h"
+#include "plugin/provider/ddl/origin/writes.h"
 #include "plugin/provider/ddl/table_facts.h"
 #include "plugin/provider/mariadb/formats/rewrite.h"
 #include "plugin/provider/mariadb/hooks/alter_table.h"
@@ -374,10 +375,12 @@ void ls_prepare_serve(struct ls_provider *p)
 {
     atomic_store(&served, p);
     if (p == NULL) {
+        ls_writes_watch(NULL);
         return;
     }
     if (ls_statement_session_init()) {
         ls_alter_table_intercept(alter_table);
+        ls_writes_watch(p);
         ls_create_table_intercept(create_table);
     }
     ls_unreplicated_watch(order_executed, refuses_writes);

@@ -65,6 +65,14 @@ struct ls_ddl_safety {
     char reason[LS_DDL_TEXT_SIZE];   /* what would differ, and a way that works */
 };
 
+/* Of writes.c, for an ordered write. */
+struct ls_ddl_write {
+    bool is_examined;
+    bool is_repeatable;  /* so it writes no InnoDB table, and runs no other statement */
+    bool is_preparation; /* the server only prepares it, so the other nodes do nothing */
+    bool has_changed_rows;
+};
+
 /* Of survey.c. */
 struct ls_ddl_survey {
     struct ls_survey question; /* its query is for free(); NULL: there is no survey */
@@ -154,6 +162,7 @@ struct ls_ddl_request {
     bool delays_pause;
     struct ls_ddl_passwords passwords;
     struct ls_ddl_safety safety;
+    struct ls_ddl_write write;
 
     struct ls_ddl_outer outer;
 };

@@ -16,6 +16,7 @@
 #include "plugin/provider/ddl/origin/examine.h"
 #include "plugin/provider/ddl/origin/passwords.h"
 #include "plugin/provider/ddl/origin/unsafe.h"
+#include "plugin/provider/ddl/origin/writes.h"
 #include "plugin/provider/ddl/report.h"
 #include "plugin/provider/ddl/session_settings.h"
 #include "plugin/provider/mariadb/formats/rewrite.h"
@@ -619,6 +620,7 @@ wsrep_status_t ls_toi_end(wsrep_t *self, wsrep_conn_id_t conn, const wsrep_buf_t
     if (toi == NULL) {
         return WSREP_NOT_ALLOWED;
     }
+    ls_writes_end(r);
     ls_exempt_end();
     ls_running_set_statement(false);
     ls_running_local_end(&p->running);

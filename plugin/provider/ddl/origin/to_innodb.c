@@ -288,12 +288,24 @@ static bool has_foreign_keys(const struct ls_sql_text *text)
     return ls_lexer_seek(&s, "FOREIGN KEY|REFERENCES");
 }
 
+/* Whether wsrep_mode replicates the engine of a new table, which then keeps it. The rows of CREATE
+ * TABLE ... SELECT are no ordered write (writes.h). */
+static bool has_replicated_engine(struct ls_ddl_hooked *s)
+{
+    if (!ls_server_replicates_engine("MyISAM") && !ls_server_replicates_engine("Aria")) {
+        return false;
+    }
+    const char *engine = s->conversion.is_like ? engine_of_model(s) : s->conversion.engine;
+    return engine != NULL && ls_server_replicates_engine(engine) &&
+           !ls_sql_creates_from_query(&s->parse.text);
+}
+
 static bool create_by_choice(struct ls_parsed_create *statement, struct ls_ddl_hooked *s)
 {
     const struct ls_engines_conversion *c = &s->conversion;
     const enum ls_engine_policy choice = choice_for_statement(s);
 
-    if (choice == LS_ENGINES_KEEP || (c->text == NULL && !c->is_like)) {
+    if (choice == LS_ENGINES_KEEP || (c->text == NULL && !c->is_like) || has_replicated_engine(s)) {
         return ls_create_table_proceed(statement);
     }
     if (choice != LS_ENGINES_REFUSE || ls_emptying_has_dropped(&s->table)) {
@@ -363,7 +375,7 @@ static bool alter_engine(const struct ls_sql_text *text, struct ls_engines_conve
     char engine[LS_ENGINE_NAME_SIZE];
 
     ls_table_facts_engine(t, engine);
-    if (strcmp(engine, "InnoDB") != 0) {
+    if (strcmp(engine, "InnoDB") != 0 || ls_server_replicates_engine(c->engine)) {
         return false;
     }
     if (choice == LS_ENGINES_REFUSE && !may_have_engine(t, c->engine)) {

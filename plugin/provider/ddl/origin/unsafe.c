@@ -4,6 +4,7 @@
 
 #include "plugin/provider/ddl/origin/emptying.h"
 #include "plugin/provider/ddl/origin/survey.h"
+#include "plugin/provider/ddl/origin/writes.h"
 #include "plugin/provider/ddl/sorted.h"
 #include "plugin/provider/ddl/table_facts.h"
 #include "plugin/provider/mariadb/server/abi/server.h"
@@ -144,8 +145,6 @@ static void examine_text(const struct ls_ddl_request *r, struct ls_ddl_hazards *
         snprintf(h->stray_file, sizeof(h->stray_file), "%s", file);
     }
     h->needs_session = is_shared && needs_session(r);
-    h->loads_time_zones = first != NULL && strcmp(first->db, "mysql") == 0 &&
-                          strstr(first->table, "time_zone") == first->table;
     h->has_parameter =
         (r->command == LS_COMMAND_CREATE_TABLE || r->command == LS_COMMAND_ALTER_TABLE) &&
         ls_clauses_have_parameter(text);
@@ -326,6 +325,7 @@ void ls_unsafe_examine(struct ls_provider *p, struct ls_ddl_request *r, struct l
     if (!r->sent.is_known) {
         return;
     }
+    ls_writes_examine(p, r, o);
     examine_text(r, &o->unsafe);
     const enum unsafety result =
         ls_ddl_is_unsafe(&o->unsafe)

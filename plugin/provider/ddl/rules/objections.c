@@ -14,6 +14,7 @@
 #define UNPATCHED REFUSED "Without patches (server.patches), this node "
 #define UNCHANGED ". No node has changed"
 #define IN_TWO_STEPS ". Create the table first, and fill it with INSERT ... SELECT"
+#define AS_STATEMENT "Each node would execute this write to a MyISAM or Aria table, and "
 #define LACKS "lacks a patch for that (see lockstepctl status)"
 
 struct row {
@@ -79,10 +80,16 @@ static struct ls_ddl_plan judge_hazards(const struct ls_ddl_hazards *h)
                h->stray_file),
         REFUSE(h->needs_session,
                "The other nodes get only this statement's text, and would have other values for a "
-               "variable, a parameter or a function such as UUID() in it. %s",
-               h->loads_time_zones
-                   ? "Run mariadb-tzinfo-to-sql with --skip-write-binlog, on each node"
-                   : "Write its value into the text"),
+               "variable, a parameter or a function such as UUID() in it. Write its value into the "
+               "text"),
+        REFUSE(h->write_part != NULL,
+               AS_STATEMENT "could get another result from %s. Write the values into its text, or "
+                            "for a table of your own use InnoDB",
+               h->write_part),
+        REFUSE(h->write_table[0] != '\0',
+               AS_STATEMENT "could get another result, because %s. Read the values first, and "
+                            "write them into its text",
+               h->write_table),
         REFUSE(h->has_parameter,
                "The server replicates this statement without the values of its parameters, so it "
                "would fail on the other nodes. Write the values into its text"),
@@ -137,6 +144,16 @@ struct ls_ddl_plan ls_ddl_judge(const struct ls_ddl_objections *o)
                        "Aria table" IN_TWO_STEPS),
         REFUSE(o->from_query.formula[0] != '\0', "%s", o->from_query.formula),
         REFUSE(o->from_query.definition != NULL, "%s", o->from_query.definition),
+
+        REFUSE(o->writes_in_transaction, REFUSED
+               "A write to a MyISAM or Aria table is replicated at once, which is not possible "
+               "while the transaction has written or locked rows of InnoDB. COMMIT first"),
+        REFUSE(o->writes_in_program, REFUSED
+               "A statement with a trigger or a stored function cannot write to a MyISAM or Aria "
+               "table on all nodes. Convert the table with ALTER TABLE ... ENGINE=InnoDB"),
+        REFUSE(o->writes_in_locked_program,
+               REFUSED "Under LOCK TABLES, a stored program cannot write to a MyISAM or Aria table "
+                       "on all nodes. UNLOCK TABLES first"),
 
         REFUSE(o->forbidden_engine != NULL,
                "Table '%s' asks for storage engine %s, which cluster.other_engines=refuse forbids. "

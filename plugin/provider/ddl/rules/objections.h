@@ -24,7 +24,8 @@ struct ls_ddl_hazards {
     bool drops_system_tables;
     char stray_file[LS_DDL_TEXT_SIZE]; /* in the database that it replaces */
     bool needs_session;
-    bool loads_time_zones; /* changes the advice for the one above */
+    const char *write_part;             /* of an ordered write, like the next */
+    char write_table[LS_DDL_TEXT_SIZE]; /* a table's name, and what is wrong with it */
     bool has_parameter;
     const char *of_rows; /* what its table's rows would cause, and a way that works */
 };
@@ -54,6 +55,9 @@ struct ls_ddl_objections {
         char formula[LS_DDL_TEXT_SIZE];
         const char *definition;
     } from_query;
+
+    /* Of an ordered write. */
+    bool writes_in_transaction, writes_in_program, writes_in_locked_program;
 
     /* Of a new table outside InnoDB. */
     const char *forbidden_engine, *forbidden_table;

@@ -680,6 +680,7 @@ bool ls_frm_parse(const void *bytes, size_t size, unsigned index_number, struct 
                                  header[PARTITIONS_ENGINE_AT] == LS_DB_TYPE_INNODB;
     const uint8_t engine =
         header[header[ENGINE_AT] == LS_DB_TYPE_PARTITION_DB ? PARTITIONS_ENGINE_AT : ENGINE_AT];
+    out->engine = engine;
     out->has_local_row_files =
         engine == LS_DB_TYPE_MYISAM || engine == LS_DB_TYPE_ARIA || engine == LS_DB_TYPE_CSV_DB;
     out->has_no_rollback = out->has_local_row_files || engine == LS_DB_TYPE_HEAP ||

@@ -21,6 +21,7 @@ struct ls_frm {
     bool has_unique; /* without a unique index the server also makes a key of each row's digest */
     bool has_index;  /* the one that was asked for, which is then `index` */
     bool has_innodb_partitions;
+    uint8_t engine;              /* LS_DB_TYPE_..., also of its partitions */
     bool has_local_row_files;    /* MyISAM, Aria or CSV: its rows are local, and can be deleted */
     bool has_no_rollback;        /* those, MEMORY, MERGE or ARCHIVE */
     uint32_t traits;             /* enum ls_trait */

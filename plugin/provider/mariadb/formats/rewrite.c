@@ -301,6 +301,35 @@ void *ls_rewrite_settings(const void *events, size_t size, struct ls_piece recor
                    copy_size);
 }
 
+void *ls_rewrite_user_variables(const void *events, size_t size, const struct ls_piece *bodies,
+                                size_t count, size_t *copy_size)
+{
+    struct ls_reader r = ls_reader_init(events, size);
+    struct ls_binlog_event e;
+    bool checksum = false;
+    size_t room = size;
+
+    for (size_t i = 0; i < count; i++) {
+        room += LS_EVENT_HEADER + bodies[i].len + LS_EVENT_CHECKSUM_SIZE;
+    }
+    uint8_t *copy = ls_alloc_raw(room);
+    struct ls_writer w = ls_writer_init(copy, room);
+    while (ls_events_next(&r, &e)) {
+        checksum = e.type == LS_EVENT_FORMAT ? has_checksums(&e) : checksum;
+        for (size_t i = 0; i < count && ls_reader_left(&r) == 0; i++) {
+            uint8_t *event = w.pos;
+
+            ls_put_bytes(&w, e.bytes, LS_EVENT_HEADER);
+            event[LS_EVENT_TYPE_AT] = LS_EVENT_USER_VAR;
+            ls_put_bytes(&w, bodies[i].data, bodies[i].len);
+            seal(&w, event, checksum);
+        }
+        ls_put_bytes(&w, e.bytes, e.size);
+    }
+    *copy_size = (size_t)(w.pos - copy);
+    return copy;
+}
+
 void *ls_rewrite_sql_mode(const void *events, size_t size, uint64_t mode, size_t *copy_size)
 {
     return rewrite(events, size, LAST_EVENT, put_sql_mode, &mode, 0, copy_size);

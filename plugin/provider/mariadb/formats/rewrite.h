@@ -51,6 +51,9 @@ constexpr size_t LS_REWRITE_SETTINGS_MAX = 32'768;
  * removes that. Add it after all other variables. */
 void *ls_rewrite_settings(const void *events, size_t size, struct ls_piece record,
                           size_t *copy_size);
+/* Puts an event with each of these bodies before the statement, which sets a user variable. */
+void *ls_rewrite_user_variables(const void *events, size_t size, const struct ls_piece *bodies,
+                                size_t count, size_t *copy_size);
 /* Sets the sql_mode in which the statement is parsed. */
 void *ls_rewrite_sql_mode(const void *events, size_t size, uint64_t mode, size_t *copy_size);
 

@@ -66,7 +66,8 @@ static const struct hook hooks[] = {
      .install = ls_hook_prepared_statement,
      .stage = LS_HOOKS_AT_INIT,
      .set = LS_FOR_SAFETY,
-     .purpose = "Notes the settings under which DDL is prepared",
+     .purpose = "Notes the settings under which DDL is prepared. Has the values of parameters put "
+                "into an ordered write",
      .verified = "Exactly one slot of the exported virtual table has that exported function",
      .check = "equal-ddl"},
     {.name = "reset",
@@ -189,7 +190,8 @@ static const struct hook hooks[] = {
      .install = ls_hook_local_writes,
      .stage = LS_HOOKS_ENGINES_UP,
      .set = LS_FOR_SAFETY,
-     .purpose = "Refuses a client's write that would stay on its node, and RSU without `SUPER`",
+     .purpose =
+         "Orders a client's write outside InnoDB, or refuses it. Refuses RSU without `SUPER`",
      .verified = "Aria's exported functions stand at these distances from an inherited one. "
                  "Another variable has its exported update function at that place",
      .check = "local-writes"},

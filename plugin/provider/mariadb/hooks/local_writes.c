@@ -20,29 +20,35 @@
 
 #include "wsrep/base/assert.h"
 #include "wsrep/base/logger.h"
+#include "wsrep/base/text.h"
 #include "wsrep/os/thread.h"
 
 #include <stdatomic.h>
 #include <string.h>
 
+constexpr size_t ENGINE_SIZE = 65;
 constexpr size_t CLASSES_MAX = 256; /* a plugin that is installed again can add one */
 
 /* What the handlers with this virtual table did before. */
 struct usual {
     ls_slot_function **table;
+    char engine[ENGINE_SIZE];
     int (*write)(void *handler, const void *row);
     int (*update)(void *handler, const void *before, const void *after);
     int (*remove)(void *handler, const void *row);
     int (*remove_all)(void *handler);
     int (*lock)(void *handler, void *thd, int type);
+    int (*begin_statement)(void *handler, void *thd, int type);
 };
 
 static struct usual classes[CLASSES_MAX];
 static _Atomic size_t class_count;
 static ls_mutex lock = LS_MUTEX_STATIC; /* for wrapping */
 static bool (*_Atomic cluster_refuses)(void);
+static const struct ls_local_writes_follower *_Atomic follower;
 
-static size_t writes_at; /* the slot from which LS_TO_WRITE and its like count, in each table */
+static size_t writes_at;    /* the slot from which LS_TO_WRITE and its like count, in each table */
+static size_t statement_at; /* that of start_stmt() */
 
 static bool wrap_engines(void);
 
@@ -97,6 +103,17 @@ static int fail(const struct ls_piece name[2])
     return LS_HA_ERR_INTERNAL_ERROR;
 }
 
+/* Passes on the result of a change. A duplicate key leaves the table as it was. */
+static int note_change(const struct ls_piece name[2], int result)
+{
+    const struct ls_local_writes_follower *f = atomic_load(&follower);
+
+    if (f != NULL && name[1].len > 0 && result != LS_HA_ERR_FOUND_DUPP_KEY) {
+        f->has_changed();
+    }
+    return result;
+}
+
 /* INSTALL PLUGIN writes its row when the plugin has started, on each node that executes it. */
 static int write_row(void *handler, const void *row)
 {
@@ -110,14 +127,12 @@ static int write_row(void *handler, const void *row)
         strcmp(name[0].data, "mysql") == 0) {
         (void)wrap_engines();
     }
-    return usual_of(handler)->write(handler, row);
+    return note_change(name, usual_of(handler)->write(handler, row));
 }
 
 /* Returns the error for an update or a deletion, or 0. */
-static int check_change(const void *handler)
+static int check_change(const void *handler, struct ls_piece name[2])
 {
-    struct ls_piece name[2] = {{"", 0}, {"", 0}};
-
     if (is_refused(handler, name)) {
         return fail(name);
     }
@@ -127,27 +142,53 @@ static int check_change(const void *handler)
 static int update_row(void *handler, const void *before, const void *after)
 {
     ls_slot_note(LS_SLOT_OTHER_UPDATE);
-    const int error = check_change(handler);
+    struct ls_piece name[2] = {{"", 0}, {"", 0}};
+    const int error = check_change(handler, name);
 
-    return error != 0 ? error : usual_of(handler)->update(handler, before, after);
+    return error != 0 ? error
+                      : note_change(name, usual_of(handler)->update(handler, before, after));
 }
 
 static int delete_row(void *handler, const void *row)
 {
     ls_slot_note(LS_SLOT_OTHER_DELETE);
-    const int error = check_change(handler);
+    struct ls_piece name[2] = {{"", 0}, {"", 0}};
+    const int error = check_change(handler, name);
 
-    return error != 0 ? error : usual_of(handler)->remove(handler, row);
+    return error != 0 ? error : note_change(name, usual_of(handler)->remove(handler, row));
 }
 
 /* After this result the server deletes row by row, so an empty table gives no error. */
 static int delete_all_rows(void *handler)
 {
     ls_slot_note(LS_SLOT_OTHER_DELETE_ALL);
-    struct ls_piece name[2];
+    struct ls_piece name[2] = {{"", 0}, {"", 0}};
 
     return is_refused(handler, name) ? LS_HA_ERR_WRONG_COMMAND
-                                     : usual_of(handler)->remove_all(handler);
+                                     : note_change(name, usual_of(handler)->remove_all(handler));
+}
+
+static bool may_write(const void *handler, bool was_locked)
+{
+    const struct ls_local_writes_follower *f = atomic_load(&follower);
+    struct ls_piece name[2];
+    struct ls_table_name n;
+
+    if (f == NULL || ls_server_connection() == NULL ||
+        ls_open_table_name(handler, name) != LS_OPEN_TABLE_PERMANENT) {
+        return true;
+    }
+    ls_text_copy(n.db, sizeof(n.db), name[0].data);
+    ls_text_copy(n.table, sizeof(n.table), name[1].data);
+    return f->will_write(&n, usual_of(handler)->engine, was_locked);
+}
+
+static int begin_statement(void *handler, void *thd, int type)
+{
+    ls_slot_note(LS_SLOT_OTHER_STATEMENT);
+    return type >= LS_TL_WRITE_ALLOW_WRITE && !may_write(handler, true)
+               ? LS_HA_ERR_INTERNAL_ERROR
+               : usual_of(handler)->begin_statement(handler, thd, type);
 }
 
 /* The client of INSERT DELAYED has its OK before another thread writes the row. But it waits until
@@ -162,10 +203,12 @@ static int lock_table(void *handler, void *thd, int type)
         ls_local_write_is_refused(name[0].data, name[1].data, true)) {
         return fail(name);
     }
-    return usual_of(handler)->lock(handler, thd, type);
+    return type == LS_F_WRLCK && !may_write(handler, false)
+               ? LS_HA_ERR_INTERNAL_ERROR
+               : usual_of(handler)->lock(handler, thd, type);
 }
 
-static bool wrap_class(ls_slot_function **table)
+static bool wrap_class(ls_slot_function **table, const char *engine)
 {
     ls_slot_function **at = table + writes_at;
     const size_t count = atomic_load(&class_count);
@@ -182,13 +225,15 @@ static bool wrap_class(ls_slot_function **table)
     }
     if (u == classes + count) {
         u->table = table;
+        ls_text_copy(u->engine, sizeof(u->engine), engine);
         atomic_store(&class_count, count + 1);
     }
     return LS_HANDLER_WRAP(at + LS_TO_WRITE, u->write, write_row) &&
            LS_HANDLER_WRAP(at + LS_TO_UPDATE, u->update, update_row) &&
            LS_HANDLER_WRAP(at + LS_TO_DELETE, u->remove, delete_row) &&
            LS_HANDLER_WRAP(at + LS_TO_DELETE_ALL, u->remove_all, delete_all_rows) &&
-           LS_HANDLER_WRAP(at + LS_TO_LOCK, u->lock, lock_table);
+           LS_HANDLER_WRAP(at + LS_TO_LOCK, u->lock, lock_table) &&
+           LS_HANDLER_WRAP(table + statement_at, u->begin_statement, begin_statement);
 }
 
 static bool wrap_engine(const struct ls_server_plugin *plugin)
@@ -198,7 +243,7 @@ static bool wrap_engine(const struct ls_server_plugin *plugin)
     if (strcmp(plugin->name.str, "MRG_MyISAM") == 0) {
         atomic_store(&merge_table, table);
     }
-    if (table != NULL && !wrap_class(table)) {
+    if (table != NULL && !wrap_class(table, plugin->name.str)) {
         ls_warn("Writes to tables of storage engine %s cannot be refused, and stay on this node. "
                 "Convert such tables to InnoDB",
                 plugin->name.str);
@@ -234,12 +279,16 @@ static bool find_slots(void)
     ls_slot_function **table = ls_handler_table_of(aria);
     ls_slot_function **at = (ls_slot_function **)ls_slot_find(
         (const void *)table, LS_HANDLER_SLOTS_WITHIN * sizeof(void *), ls_symbols.among_writes);
-    bool ok = at != NULL;
+    ls_slot_function **scans = (ls_slot_function **)ls_slot_find(
+        (const void *)table, LS_HANDLER_SLOTS_WITHIN * sizeof(void *), ls_symbols.after_scans);
+    bool ok = at != NULL && scans != NULL &&
+              ls_symbols_is_named(*(void *const *)(scans + LS_TO_STATEMENT), LS_ARIA_METHODS);
 
     for (size_t i = 0; ok && i < sizeof(distances) / sizeof(distances[0]); i++) {
         ok = ls_symbols_is_named(*(void *const *)(at + distances[i]), LS_ARIA_METHODS);
     }
     writes_at = ok ? (size_t)(at - table) : 0;
+    statement_at = ok ? (size_t)(scans + LS_TO_STATEMENT - table) : 0;
     return ok;
 }
 
@@ -284,4 +333,9 @@ bool ls_hook_local_writes(void)
 void ls_local_writes_follow(bool (*refuses)(void))
 {
     atomic_store(&cluster_refuses, refuses);
+}
+
+void ls_local_writes_report_to(const struct ls_local_writes_follower *to)
+{
+    atomic_store(&follower, to);
 }

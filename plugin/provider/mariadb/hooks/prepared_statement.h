@@ -6,4 +6,7 @@
 /* For hooks.c. */
 bool ls_hook_prepared_statement(void);
 
+/* Has fn called whenever a client's thread has prepared a statement. */
+void ls_prepared_statement_report_to(void (*fn)(void));
+
 #endif

@@ -64,6 +64,9 @@ static const struct step of_other_engine[] = {
     STEP("UPDATE d.o SET v = 1", LS_SLOT_OTHER_UPDATE),
     STEP("DELETE FROM d.o WHERE k = 1", LS_SLOT_OTHER_DELETE),
     STEP("SET STATEMENT binlog_format = STATEMENT FOR DELETE FROM d.o", LS_SLOT_OTHER_DELETE_ALL),
+    STEP("LOCK TABLES d.o WRITE"),
+    STEP("UPDATE d.o SET v = 2", LS_SLOT_OTHER_STATEMENT),
+    STEP("UNLOCK TABLES"),
 };
 
 static const struct step of_partitions[] = {

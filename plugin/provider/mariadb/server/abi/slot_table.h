@@ -73,6 +73,7 @@
     X(OTHER_UPDATE, "handler::update_row")                                                         \
     X(OTHER_DELETE, "handler::delete_row")                                                         \
     X(OTHER_DELETE_ALL, "handler::delete_all_rows")                                                \
+    X(OTHER_STATEMENT, "handler::start_stmt")                                                      \
     X(OTHER_LOCK, "handler::external_lock")
 
 #define LS_SLOT_ENUM(name, function) LS_SLOT_##name,

@@ -219,6 +219,26 @@ struct ls_server_diagnostics {
     uint8_t flags[2][4];
 };
 
+/* A HASH */
+struct ls_server_hash {
+    const void *unused[12];
+    const void *get_key, *unused_hash, *free;
+};
+
+/* The beginning of a user_var_entry */
+struct ls_server_user_variable {
+    const void *type;
+    const unsigned *collation; /* a CHARSET_INFO begins with its number */
+    struct ls_server_text name;
+    const void *value; /* NULL: it is NULL */
+    size_t size;
+};
+
+/* The beginning of a decimal_t, with its numbers of digits */
+struct ls_server_decimal {
+    int whole, fraction;
+};
+
 /* The beginning of a LEX */
 struct ls_parsed {
     const void *functions;

@@ -232,6 +232,30 @@ typedef void ls_server_error_handler(unsigned code, const char *text, unsigned l
     FN(LS_FOR_SAFETY, end_settings, "_ZN3LEX25restore_set_statement_varEv", bool, void *parsed)    \
     FN(LS_FOR_SAFETY, begin_settings, "_Z30run_set_statement_if_requestedP3THDP3LEX", bool,        \
        void *thd, void *parsed)                                                                    \
+    /* a write outside InnoDB is ordered */                                                        \
+    FN(0, begin_toi,                                                                               \
+       "_Z24wsrep_to_isolation_beginP3THDPKcS2_PK10TABLE_LISTPK10Alter_"                           \
+       "infoPKSt6vectorIN5wsrep3key"                                                               \
+       "ESaISB_EEPK14HA_CREATE_INFO",                                                              \
+       int, void *thd, const char *db, const char *table, const void *tables, const void *change,  \
+       const void *parents, const void *definition)                                                \
+    FN(0, end_toi, "_Z22wsrep_to_isolation_endP3THD", void, void *thd)                             \
+    FN(0, end_empty_transaction, "_Z18wsrep_commit_emptyP3THDb", void, void *thd, bool all)        \
+    FN(0, commit_aria, "_ZN8ha_maria15implicit_commitEP3THDb", int, void *thd, bool begins_next)   \
+    VAR(0, program_parse_table, "_ZTV12sp_lex_local", const void *const)                           \
+    /* with its user variables */                                                                  \
+    VAR(0, variable_key, "get_var_key", const void)                                                \
+    VAR(0, free_variable, "free_user_var", const void)                                             \
+    FN(0, search_hash, "my_hash_search", const void *, const void *hash, const char *key,          \
+       size_t len)                                                                                 \
+    VAR(0, text_type, "type_handler_long_blob", const void)                                        \
+    VAR(0, real_type, "type_handler_double", const void)                                           \
+    VAR(0, signed_type, "type_handler_slonglong", const void)                                      \
+    VAR(0, unsigned_type, "type_handler_ulonglong", const void)                                    \
+    VAR(0, decimal_type, "type_handler_newdecimal", const void)                                    \
+    FN(0, pack_decimal, "decimal2bin", int, const void *decimal, uint8_t *out, uint16_t digits,    \
+       uint16_t scale)                                                                             \
+    FN(0, packed_decimal_size, "decimal_bin_size", unsigned, uint16_t digits, uint16_t scale)      \
     /* a connection outside replication cannot write */                                            \
     FN(LS_FOR_SAFETY, client_state, "wsrep_thd_client_state_str", const char *, const void *thd)   \
     /* each statement of a query has its own time */                                               \
