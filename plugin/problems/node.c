@@ -87,8 +87,11 @@ static bool check_membership(struct ls_problems *p, const struct ls_facts *f)
         ls_problems_add(p, ls_facts_has_quorum(f) ? LS_LEVEL_WARNING : LS_LEVEL_ERROR,
                         LS_PROBLEM_STARTING, f->node,
                         "is starting and accepts no SQL connections yet");
+        const char *otherwise =
+            ls_facts_is_on(f, "lockstep_init_file_pending") ? "its init_file comes first" : "";
         ls_problems_detail(
-            p, "%s", first_of(f, "lockstep_transfer", ls_facts_text(f, "lockstep_waiting_for")));
+            p, "%s",
+            first_of(f, "lockstep_transfer", first_of(f, "lockstep_waiting_for", otherwise)));
     } else if (!ls_facts_has_quorum(f) && ls_facts_is_on(f, "lockstep_superseded")) {
         ls_problems_add(p, LS_LEVEL_ERROR, LS_PROBLEM_NO_QUORUM, f->node,
                         "has no quorum, because another site has taken over");
@@ -144,7 +147,11 @@ static void check_state(struct ls_problems *p, const struct ls_facts *f, int64_t
                         rejects ? "(wsrep_reject_queries)"
                                 : "while it is a donor (wsrep_sst_donor_rejects_queries)");
     }
-    if (!ls_facts_is_on(f, "wsrep_ready")) {
+    if (ls_facts_is_on(f, "lockstep_init_file_pending")) {
+        ls_problems_add(p, LS_LEVEL_WARNING, LS_PROBLEM_NOT_READY, f->node,
+                        "is running its init_file");
+        ls_problems_detail(p, "clients come after that");
+    } else if (!ls_facts_is_on(f, "wsrep_ready")) {
         ls_problems_add(p, state == LS_STATE_SYNCED ? LS_LEVEL_ERROR : LS_LEVEL_WARNING,
                         LS_PROBLEM_NOT_READY, f->node, "is not ready");
         ls_problems_detail(p, "statements get error 1047");

@@ -5,6 +5,7 @@
 #include "plugin/provider/context.h"
 #include "plugin/provider/ddl/build/builds.h"
 #include "plugin/provider/ddl/compare.h"
+#include "plugin/provider/mariadb/hooks/init_file.h"
 #include "plugin/provider/mariadb/server/abi/server.h"
 #include "plugin/provider/node/commit_wait.h"
 #include "plugin/provider/node/node.h"
@@ -190,13 +191,13 @@ void ls_fitness_tick(struct ls_provider *p)
     if (e == NULL) {
         return;
     }
-    struct ls_fitness_sample s = {.now_us = now_us,
-                                  .refuses_writes = ls_server_is_read_only() ||
-                                                    ls_server_rejects_queries() ||
-                                                    ls_restrictions_write_obstacle() != NULL,
-                                  .applied = ls_monitor_position(&p->apply_order),
-                                  .delivered = atomic_load(&p->delivered_seqno),
-                                  .queue = ls_queue_length(&p->queue)};
+    struct ls_fitness_sample s = {
+        .now_us = now_us,
+        .refuses_writes = ls_server_is_read_only() || ls_server_rejects_queries() ||
+                          ls_init_file_is_pending() || ls_restrictions_write_obstacle() != NULL,
+        .applied = ls_monitor_position(&p->apply_order),
+        .delivered = atomic_load(&p->delivered_seqno),
+        .queue = ls_queue_length(&p->queue)};
     s.big_waiting = ls_stall_count_big(p, s.applied, s.delivered);
     sample_drain(p, &s);
     const struct ls_uuid writer = sample_engine(e, &s);

@@ -20,9 +20,11 @@
 #include "plugin/provider/ddl/origin/replace.h"
 #include "plugin/provider/ddl/surveys.h"
 #include "plugin/provider/delivery/context.h"
+#include "plugin/provider/init_file_run.h"
 #include "plugin/provider/mariadb/admission.h"
 #include "plugin/provider/mariadb/hooks/exempt.h"
 #include "plugin/provider/mariadb/hooks/hooks.h"
+#include "plugin/provider/mariadb/hooks/init_file.h"
 #include "plugin/provider/mariadb/self_check.h"
 #include "plugin/provider/mariadb/server/abi/mirror.h"
 #include "plugin/provider/mariadb/server/abi/patches.h"
@@ -66,6 +68,7 @@
 #include "wsrep/base/logger.h"
 #include "wsrep/base/scope.h"
 
+#include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -262,7 +265,10 @@ static wsrep_status_t init_restore(wsrep_t *self)
 static enum ls_rc open_data(struct ls_provider *p, const struct ls_provider_settings *s,
                             struct ls_gtid *position, struct ls_error *err)
 {
-    LS_TRY(ls_local_settings_check(err));
+    char init_file[PATH_MAX] = "";
+
+    LS_TRY(ls_local_settings_check(init_file, sizeof(init_file), err));
+    LS_TRY(ls_init_file_take(init_file, err));
     LS_TRY(check_discard(p, s, err));
     LS_TRY(ls_rejoin_settle(p, s->base_dir, err));
     return ls_start_position_open(p, s, position, err);
@@ -317,6 +323,7 @@ wsrep_status_t ls_init_provider(wsrep_t *self, const struct wsrep_init_args *arg
     ls_rotation_open(p);
     ls_provider_options_set_hook(p->options, ls_set_option_hook, p);
     ls_shared_settings_start(p);
+    ls_init_file_run_start(p);
     ls_status_socket_start();
     ls_excerpts_start(lockstep_variables_v1, ls_export_each_variable);
     return WSREP_OK;
@@ -330,6 +337,7 @@ void ls_init_free(wsrep_t *self)
         return; /* it is called twice (trap 1) */
     }
     self->ctx = NULL;
+    ls_init_file_run_stop();
     ls_shared_settings_stop();
     ls_outsiders_stop();
     ls_mirror_stop();

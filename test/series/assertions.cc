@@ -310,6 +310,12 @@ INLINE void check_values()
     FIELD(ls_server_account, host, LEX_USER, host);
     FIELD(ls_server_account, login, LEX_USER, auth);
     WHOLE(ls_server_account, "==", LEX_USER);
+    FIELD(ls_server_socket, fd, MYSQL_SOCKET, fd);
+    FIELD(ls_server_socket, is_unix, MYSQL_SOCKET, is_unix_domain_socket);
+    FIELD(ls_server_socket, is_extra_port, MYSQL_SOCKET, is_extra_port);
+    FIELD(ls_server_socket, family, MYSQL_SOCKET, address_family);
+    FIELD(ls_server_socket, instrument, MYSQL_SOCKET, m_psi);
+    WHOLE(ls_server_socket, "==", MYSQL_SOCKET);
     FIELD(ls_server_gtid, domain, rpl_gtid, domain_id);
     FIELD(ls_server_gtid, server, rpl_gtid, server_id);
     FIELD(ls_server_gtid, number, rpl_gtid, seq_no);

@@ -168,6 +168,18 @@ enum ls_rc ls_unix_connect(const char *path, int *connection, struct ls_error *e
     return *connection >= 0 ? LS_OK : ls_error_errno(err, errno, "cannot connect to %.200s", path);
 }
 
+enum ls_rc ls_unix_pair(int *one, int *other, struct ls_error *err)
+{
+    int ends[2];
+
+    if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends) != 0) {
+        return ls_error_errno(err, errno, "cannot make a pair of sockets");
+    }
+    *one = ends[0];
+    *other = ends[1];
+    return LS_OK;
+}
+
 static bool count_moved(ssize_t moved, size_t *count)
 {
     *count = moved > 0 ? (size_t)moved : 0;

@@ -29,6 +29,8 @@ bool ls_unix_take_request(int connection, char *out, size_t size, int64_t timeou
 
 /* A connection for ls_listen_close(). */
 enum ls_rc ls_unix_connect(const char *path, int *connection, struct ls_error *err);
+/* Two such connections, to each other. */
+enum ls_rc ls_unix_pair(int *one, int *other, struct ls_error *err);
 /* These two move as many bytes as are ready, and wait only while that is none; *count is 0 if the
  * time has passed. False: the connection has ended. */
 bool ls_unix_send(int connection, const void *bytes, size_t size, int64_t timeout_us,

@@ -14,21 +14,36 @@
 
 static thread_local void *held;
 static _Atomic int64_t donation_seqno; /* the last one that was ordered before it */
+static _Atomic int64_t passed_seqno;   /* the last DDL that has passed a suspended hold */
+static atomic_bool is_suspended;
 
 void ls_backup_hold_note_donation(int64_t seqno)
 {
     atomic_store(&donation_seqno, seqno);
 }
 
+void ls_backup_hold_suspend(bool suspends)
+{
+    atomic_store(&is_suspended, suspends);
+}
+
+bool ls_backup_hold_was_passed(struct ls_provider *p)
+{
+    const int64_t seqno = atomic_load(&passed_seqno);
+
+    return seqno > 0 && ls_monitor_position(&p->apply_order) < seqno;
+}
+
 static bool lasts_for_donation(struct ls_provider *p)
 {
-    return atomic_load(&p->state.donations) > 0 && ls_backup_lock_is_unreadable();
+    return atomic_load(&p->state.donations) > 0 && ls_backup_lock_is_unreadable() &&
+           !atomic_load(&is_suspended);
 }
 
 bool ls_backup_hold_applies(struct ls_provider *p)
 {
-    return atomic_load(&p->state.donations) > 0 &&
-           (ls_backup_lock_is_needed() || ls_backup_lock_is_unreadable());
+    return lasts_for_donation(p) ||
+           (atomic_load(&p->state.donations) > 0 && ls_backup_lock_is_needed());
 }
 
 bool ls_backup_hold_may_deadlock(struct ls_provider *p)
@@ -81,9 +96,13 @@ static bool try_hold(struct ls_provider *p, int64_t seqno)
 
 void ls_backup_hold_ordered(struct ls_provider *p, int64_t seqno)
 {
+    if (atomic_load(&is_suspended) && ls_backup_lock_is_unreadable()) {
+        atomic_store(&passed_seqno, seqno); /* before the check, which the end may overtake */
+    }
     if (held != NULL || !ls_backup_hold_applies(p) || try_hold(p, seqno)) {
         return;
     }
+    atomic_store(&passed_seqno, 0);
     int64_t since_us = ls_clock_us();
     ls_info("Holding back the DDL statement with seqno %lld until the backup for the SST ends. "
             "Later commits on this node wait for it",

@@ -14,6 +14,11 @@ struct ls_provider;
 
 /* This node was chosen as a donor, when it had delivered this seqno. */
 void ls_backup_hold_note_donation(int64_t seqno);
+/* While the server accepts no connection, its backup cannot have begun, and waits for whatever
+ * holds the clients. A node without patches holds no DDL for that time. */
+void ls_backup_hold_suspend(bool suspends);
+/* Whether DDL that has passed meanwhile is still running. */
+bool ls_backup_hold_was_passed(struct ls_provider *p);
 /* Whether this node is a donor whose DDL has to be held. */
 bool ls_backup_hold_applies(struct ls_provider *p);
 /* Whether this thread's client must not wait, because the backup could be waiting for its locks. */

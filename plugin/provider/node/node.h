@@ -56,6 +56,7 @@
  *                  (mariadb/server/sql/local_sql.h)
  *   ls-redo        has InnoDB write its redo log, likewise (mariadb/server/durability/innodb.c)
  *   ls-accounts    reads the digest of accounts, likewise (mariadb/server/checks/accounts.h)
+ *   ls-init-file   runs an init_file that writes (init_file_run.h)
  *   ls-source      starts the threads of an asynchronous replica (source/start.h)
  *   ls-source-sql  runs one step for that replica (mariadb/server/durability/async_replica.h)
  *   ls-layouts     verifies layouts with a connection of its own (mariadb/server/abi/layouts.h)

@@ -14,6 +14,7 @@
 #include "plugin/provider/ddl/report.h"
 #include "plugin/provider/ddl/surveys.h"
 #include "plugin/provider/mariadb/hooks/binlog.h"
+#include "plugin/provider/mariadb/hooks/init_file.h"
 #include "plugin/provider/mariadb/server/durability/recover.h"
 #include "plugin/provider/mariadb/server/session/cluster_status.h"
 #include "plugin/provider/node/fatal.h"
@@ -615,6 +616,7 @@ void ls_views_synced(struct ls_provider *p, void *recv_ctx, struct ls_item *item
     }
     ls_ready_take(&p->recv->ready);
     ls_source_start_synced();
+    ls_init_file_note_synced();
 }
 
 static void save_final(struct ls_provider *p)

@@ -8,6 +8,7 @@
 #include "plugin/provider/ddl/build/builds.h"
 #include "plugin/provider/ddl/compare.h"
 #include "plugin/provider/mariadb/hooks/generated_ids.h"
+#include "plugin/provider/mariadb/hooks/init_file.h"
 #include "plugin/provider/mariadb/server/abi/services.h"
 #include "plugin/provider/mariadb/server/schema/foreign_keys.h"
 #include "plugin/provider/mariadb/server/session/connections.h"
@@ -334,6 +335,7 @@ static json_t *builds_json(struct ls_provider *p)
     X(other_component, put_flag, in->all->stats.twin)                                              \
     X(behind_seconds, put_number, in->all->stats.behind_us / 1000000)                              \
     X(waiting_for, put_text, in->all->stats.waiting_for)                                           \
+    X(init_file_pending, put_flag, ls_init_file_is_pending())                                      \
     X(stuck, put_text, in->all->stats.stuck)                                                       \
     X(flow_control_by, put_text, in->all->stats.fc_by)                                             \
     X(flow_control_last, put_text, in->all->stats.fc_last)                                         \

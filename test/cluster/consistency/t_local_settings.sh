@@ -1,4 +1,4 @@
-# No setting of the server keeps writes on one node. A replication filter, or an init_file or init_connect that writes, refuses the
+# No setting of the server keeps writes on one node. A replication filter, or an init_connect that writes, refuses the
 # start. What is set at run time has no such effect, or its writes are refused.
 # shellcheck shell=bash source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
@@ -26,11 +26,9 @@ sed -i 's/^replicate_ignore_db/source.&/' "$cnf"
 login="INSERT INTO t.k VALUES (UUID())"
 refuses "an init_connect that writes" "init_connect may write, by the INSERT in line 1" --init-connect="SET NAMES utf8mb4; $login"
 script=$(node_dir 2)/init.sql
-printf '%s\n' "SET GLOBAL max_connections = 123;" "CREATE USER own;" >"$script"
-refuses "an init_file that writes" "init_file may write, by the CREATE in line 2" --init-file="$script"
-sed -i '1a SET wsrep_on=OFF;' "$script"
+printf '%s\n' "SET GLOBAL max_connections = 123;" "SET wsrep_on=OFF;" "CREATE USER own;" >"$script"
 must node_start 2 --init-file="$script" --init-connect="SET NAMES utf8mb4"
-expect_same "as advised, the file runs on its node" "123 1" "$(sql 2 "SELECT @@max_connections, COUNT(*) FROM mysql.user WHERE user = 'own'" | xargs)"
+expect_same "an init_file that leaves replication runs on its node" "123 1" "$(sql 2 "SELECT @@max_connections, COUNT(*) FROM mysql.user WHERE user = 'own'" | xargs)"
 
 must sql 2 "CHANGE MASTER TO MASTER_HOST = '127.0.0.1', MASTER_PORT = 1; SET GLOBAL replicate_ignore_db = 't';
     SET GLOBAL wsrep_slave_threads = @@wsrep_slave_threads + 4"

@@ -330,7 +330,8 @@ static void check_local_writes(struct report *r)
     }
     if (ls_ctl_variable(r->node, "init_file")[0] != '\0') {
         add(r, WARNING,
-            "Lockstep does not start if init_file may write, unless SET wsrep_on=OFF; comes first");
+            "Lockstep replicates the writes of init_file at each start. If they are meant for this "
+            "node alone, put SET wsrep_on=OFF; before them");
     }
 }
 

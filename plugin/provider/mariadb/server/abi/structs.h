@@ -31,6 +31,14 @@ struct ls_server_account {
     void *login;
 };
 
+/* A MYSQL_SOCKET */
+struct ls_server_socket {
+    int fd;
+    char is_unix, is_extra_port;
+    unsigned short family;
+    void *instrument;
+};
+
 /* An rpl_gtid */
 struct ls_server_gtid {
     unsigned domain, server;

@@ -169,6 +169,18 @@ void ls_symbols_load(bool is_patched)
     ls_mutex_unlock(&lock);
 }
 
+void ls_symbols_load_for_init_file(void)
+{
+    static const char *const fields[] = {"init_file", "take_connection", "shutting_down"};
+
+    for (size_t i = 0; i < ENTRIES; i++) {
+        if (is_among(entries[i].field, fields, sizeof(fields) / sizeof(fields[0]))) {
+            void *address = dlsym(RTLD_DEFAULT, entries[i].symbol);
+            memcpy((char *)&ls_symbols + entries[i].offset, (void *)&address, sizeof(address));
+        }
+    }
+}
+
 void *ls_symbols_load_plugin(const char *file)
 {
     char path[PATH_MAX];

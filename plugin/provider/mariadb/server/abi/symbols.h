@@ -472,6 +472,10 @@ typedef void ls_server_error_handler(unsigned code, const char *text, unsigned l
     FN(0, free_acceptor, "free_vio_ssl_acceptor_fd", void, void *acceptor)                         \
     /* no binary log expires before the node has the shared settings */                            \
     VAR(0, binlog_expiry, "binlog_expire_logs_seconds", volatile unsigned long)                    \
+    /* an init_file that writes runs in a client's connection */                                   \
+    VAR(0, init_file, "opt_init_file", char *)                                                     \
+    FN(0, take_connection, "_Z22handle_accepted_socket15st_mysql_socketS_", void,                  \
+       struct ls_server_socket accepted, struct ls_server_socket listener)                         \
     /* the options of the SST scripts */                                                           \
     VAR(0, group_suffix, "my_defaults_group_suffix", const char *const)                            \
     /* the status socket is named after the server's */                                            \
@@ -498,6 +502,10 @@ extern struct ls_symbols ls_symbols;
 /* Looks up the public symbols in this process, and the private ones if `is_patched`. It does
  * nothing if the last call was the same. Call it before any other thread uses them. */
 void ls_symbols_load(bool is_patched);
+
+/* Looks up the three private symbols that an init_file needs if it writes, also without patches.
+ * Call it at init. */
+void ls_symbols_load_for_init_file(void);
 
 /* Loads a library of the plugin directory for good, without the server's knowledge. Returns the
  * declaration of its first plugin, or NULL. */

@@ -12,10 +12,8 @@
 #include "wsrep/base/alloc.h"
 #include "wsrep/base/logger.h"
 #include "wsrep/base/scope.h"
-#include "wsrep/os/file.h"
 
 #include <limits.h>
-#include <stdint.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -57,65 +55,33 @@ static enum ls_rc check_binlog_engine(const char *lines, struct ls_error *err)
 }
 
 /* It quotes only the first word, because the rest may hold a password. */
-static enum ls_rc check_script(const char *option, const struct ls_sql_text *text,
-                               bool allows_programs, const char *advice, struct ls_error *err)
+static enum ls_rc check_login(const char *lines, struct ls_error *err)
 {
-    const struct ls_lexer s = ls_init_script_find_write(text, allows_programs);
+    const size_t size = strlen(lines) + sizeof("OFF");
+    LS_AUTO char *text = ls_alloc(size);
+
+    (void)ls_start_option_find(lines, "init-connect", text, size);
+    const struct ls_lexer s = ls_init_script_find_write(
+        &(struct ls_sql_text){text, strlen(text), 0}, ls_patches_have(LS_FOR_SAFETY));
     unsigned line = 1;
 
     if (s.size == 0) {
         return LS_OK;
     }
-    for (const char *at = text->at; at < s.at; at++) {
+    for (const char *at = text; at < s.at; at++) {
         line += *at == '\n';
     }
     return ls_error_set(err, LS_E_INVAL,
-                        "%s may write, by the %.*s in line %u, and the server would not replicate "
-                        "that. %s",
-                        option, s.size < NAME_SIZE && s.kind == LS_SQL_WORD ? (int)s.size : 1, s.at,
-                        line, advice);
-}
-
-/* The server itself fails on a file that it cannot read. */
-static enum ls_rc check_file(const char *lines, struct ls_error *err)
-{
-    char path[PATH_MAX], *text = NULL;
-    size_t len = 0;
-
-    if (!ls_start_option_find(lines, "init-file", path, sizeof(path)) ||
-        ls_file_read_small(path, SIZE_MAX / 2, &text, &len, NULL) != LS_OK) {
-        return LS_OK;
-    }
-    const enum ls_rc rc = check_script(
-        "init_file", &(struct ls_sql_text){text, len, 0}, false,
-        "Run such statements from a client. If they are meant for this node alone, put "
-        "SET wsrep_on=OFF; before them",
-        err);
-    free(text);
-    return rc;
-}
-
-static enum ls_rc check_login(const char *lines, struct ls_error *err)
-{
-    const size_t size = strlen(lines) + sizeof("OFF");
-    char *text = ls_alloc(size);
-    enum ls_rc rc = LS_OK;
-
-    if (ls_start_option_find(lines, "init-connect", text, size)) {
-        rc = check_script("init_connect", &(struct ls_sql_text){text, strlen(text), 0},
-                          ls_patches_have(LS_FOR_SAFETY),
-                          "Remove that statement. To record logins, use the plugin server_audit",
-                          err);
-    }
-    free(text);
-    return rc;
+                        "init_connect may write, by the %.*s in line %u, and the server would not "
+                        "replicate that. Remove that statement. To record logins, use the plugin "
+                        "server_audit",
+                        s.size < NAME_SIZE && s.kind == LS_SQL_WORD ? (int)s.size : 1, s.at, line);
 }
 
 static enum ls_rc check_options(const char *lines, struct ls_error *err)
 {
     LS_TRY(check_filters(lines, err));
     LS_TRY(check_binlog_engine(lines, err));
-    LS_TRY(check_file(lines, err));
     LS_TRY(check_login(lines, err));
     if (ls_symbols.binlog_filter != NULL && ls_symbols.filters_no_db != NULL &&
         !ls_server_replicates_all_rows()) {
@@ -126,7 +92,7 @@ static enum ls_rc check_options(const char *lines, struct ls_error *err)
     return LS_OK;
 }
 
-enum ls_rc ls_local_settings_check(struct ls_error *err)
+enum ls_rc ls_local_settings_check(char *init_file, size_t size, struct ls_error *err)
 {
     struct ls_edit lines = {};
 
@@ -146,6 +112,7 @@ enum ls_rc ls_local_settings_check(struct ls_error *err)
     for (size_t i = 0; i < sizeof(parts) / sizeof(parts[0]); i++) {
         ls_edit_append(&lines, parts[i], strlen(parts[i]));
     }
+    (void)ls_start_option_find(lines.text, "init-file", init_file, size);
     const enum ls_rc rc = check_options(lines.text, err);
     free(lines.text);
     return rc;
