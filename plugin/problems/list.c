@@ -46,6 +46,7 @@ static const char *const code_names[LS_PROBLEM_CODES] = {
     [LS_PROBLEM_DDL_MISMATCH] = "ddl-mismatch",
     [LS_PROBLEM_DDL_DIFFERENCE] = "ddl-difference",
     [LS_PROBLEM_FULLTEXT] = "fulltext",
+    [LS_PROBLEM_UNCOMMITTED] = "uncommitted",
     [LS_PROBLEM_BINLOG] = "binlog",
     [LS_PROBLEM_UNREACHABLE] = "unreachable",
     [LS_PROBLEM_MEMBER_NOT_SYNCED] = "member-not-synced",

@@ -1,6 +1,7 @@
 /* The rules for one node. */
 #include "plugin/problems/node.h"
 
+#include "plugin/problems/converted.h"
 #include "plugin/problems/discarded.h"
 #include "plugin/problems/server.h"
 #include "plugin/problems/writer.h"
@@ -318,6 +319,7 @@ void ls_problems_of_setup(struct ls_problems *p, const struct ls_facts *f)
                         "needs a check of its asynchronous replicas");
         ls_problems_detail(p, "%s", ls_facts_text(f, "lockstep_check_replicas"));
     }
+    ls_problems_of_converted(p, f);
     ls_problems_of_moves(p, f);
     ls_problems_of_server(p, f);
 }

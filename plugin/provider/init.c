@@ -8,6 +8,7 @@
 #include "plugin/provider/apply/group.h"
 #include "plugin/provider/client/commit.h"
 #include "plugin/provider/client/context.h"
+#include "plugin/provider/client/converted_writes.h"
 #include "plugin/provider/client/deadlocks.h"
 #include "plugin/provider/client/fragment.h"
 #include "plugin/provider/client/guard.h"
@@ -159,6 +160,7 @@ static void destroy_parts(struct ls_provider *p)
     ls_transfer_context_destroy(p->transfer);
     ls_apply_context_destroy(p->apply);
     ls_guard_serve(NULL);
+    ls_converted_writes_serve(NULL);
     ls_client_replace_destroy(p);
     ls_prepare_serve(NULL);
     ls_named_locks_serve(NULL);
@@ -304,6 +306,7 @@ wsrep_status_t ls_init_provider(wsrep_t *self, const struct wsrep_init_args *arg
     ls_prepare_serve(p);
     ls_client_replace_init(p, ls_commit_release_forgotten);
     ls_guard_serve(p);
+    ls_converted_writes_serve(p);
     ls_compat_check(&p->compat);
     ls_compat_warn(&p->compat);
     ls_compat_choose_redo_hook(&p->compat, settings.redo_hook);

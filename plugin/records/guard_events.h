@@ -43,6 +43,7 @@ enum lockstep_text_event {
     LOCKSTEP_TEXT_PREPARE = 1, /* outside a stored program, a statement was prepared */
     LOCKSTEP_TEXT_EXECUTE = 2, /* or a prepared one begins */
     LOCKSTEP_TEXT_WARNING = 3, /* the statement raises a warning with this text */
+    LOCKSTEP_TEXT_QUIT = 4,    /* the client leaves, and its transaction is still open */
 };
 
 /* Says what a text is. Except for a warning, it follows `begins`. */

@@ -111,6 +111,7 @@
 #define LS_ME_WARNING 2048
 #define LS_ME_FATAL 4096
 #define LS_WARN_LEVEL_ERROR 2
+#define LS_DA_EMPTY 0
 #define LS_DA_OK 1
 #define LS_DA_ERROR 5
 #define LS_MYSQL_ERRMSG_SIZE 512

@@ -40,6 +40,8 @@ static void explain_text(const char *command, const char *text, size_t len)
         explain(LOCKSTEP_TEXT_PREPARE, text, len);
     } else if (strcmp(command, "Execute") == 0) {
         explain(LOCKSTEP_TEXT_EXECUTE, text, len);
+    } else if (strcmp(command, "Quit") == 0) {
+        explain(LOCKSTEP_TEXT_QUIT, text, len);
     }
 }
 

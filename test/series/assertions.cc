@@ -109,6 +109,7 @@ INLINE void check_connections()
     IS(LS_WSREP_MODE_APPLIER_SKIP_FK_CHECKS_IN_IST, WSREP_MODE_BF_MARIABACKUP << 1);
     IS(LS_STMT_QUERY_TYPE, THD::STMT_QUERY_TYPE);
     IS(LS_WARN_LEVEL_ERROR, Sql_condition::WARN_LEVEL_ERROR);
+    IS(LS_DA_EMPTY, Diagnostics_area::DA_EMPTY);
     IS(LS_DA_OK, Diagnostics_area::DA_OK);
     IS(LS_DA_ERROR, Diagnostics_area::DA_ERROR);
     IS(LS_PENDING_NONE, wsrep::e_success);

@@ -453,12 +453,10 @@ static wsrep_status_t release(struct ls_provider *p, wsrep_ws_handle_t *handle, 
     }
     if (!may_commit) {
         (void)ls_loser_record(p, trx->id, trx);
-        if (!aborted) {
-            ls_converted_writes_note_rollback(trx);
-        }
     } else if (aborted) { /* it was replayed, or its outcome is unknown */
         (void)ls_victims_take(&p->client->victims, trx->id, &(struct ls_victim){});
     }
+    ls_converted_writes_release(trx, committed);
     ls_row_claims_forget(trx->id);
     ls_trx_remove(&p->client->trxs, trx);
     ls_client_replace_end(p, committed, lost || may_commit);

@@ -3,6 +3,7 @@
 
 #include "plugin/provider/client/changed_settings.h"
 #include "plugin/provider/client/context.h"
+#include "plugin/provider/client/converted_writes.h"
 #include "plugin/provider/client/locked.h"
 #include "plugin/provider/client/row_keys.h"
 #include "plugin/provider/ddl/origin/late_conversion.h"
@@ -17,6 +18,7 @@
 #include "plugin/provider/mariadb/server/session/audited_parser.h"
 #include "plugin/provider/mariadb/server/session/client_text.h"
 #include "plugin/provider/mariadb/server/session/description.h"
+#include "plugin/provider/mariadb/server/session/habits.h"
 #include "plugin/provider/mariadb/server/session/outsiders.h"
 #include "plugin/provider/mariadb/server/session/public_session.h"
 #include "plugin/provider/mariadb/server/session/session.h"
@@ -479,6 +481,7 @@ static void begins(const char *text, size_t len)
 
     if (ls_guarded_session_has_client()) {
         ls_changed_settings_begin(text, len);
+        ls_habit_note_statement(text, len);
     }
     if (p != NULL && ls_guarded_session_is_client("")) {
         ls_late_conversion_await(text, len);
@@ -497,6 +500,7 @@ void lockstep_guard_text_v1(enum lockstep_text_event event, const char *text, si
     switch (event) {
     case LOCKSTEP_TEXT_QUERY:
         ls_changed_settings_catch_up(text, len);
+        ls_habit_prepare();
         ls_audited_parser_begin(&sql);
         break;
     case LOCKSTEP_TEXT_PREPARE:
@@ -504,10 +508,14 @@ void lockstep_guard_text_v1(enum lockstep_text_event event, const char *text, si
         break;
     case LOCKSTEP_TEXT_EXECUTE:
         ls_changed_settings_catch_up(text, len);
+        ls_habit_prepare();
         ls_audited_parser_execute(&sql);
         break;
     case LOCKSTEP_TEXT_WARNING:
         ls_changed_settings_note_warning();
+        break;
+    case LOCKSTEP_TEXT_QUIT:
+        ls_converted_writes_end_session();
         break;
     }
 }
@@ -525,6 +533,7 @@ static void has_executed(unsigned long long query_id, const char *text, size_t l
     ls_held_tables_end_statement(query_id);
     if (ls_guarded_session_has_client()) {
         ls_changed_settings_end(query_id, text, len, has_failed);
+        ls_habit_note_statement(text, len);
         ls_audited_parser_end(&(struct ls_sql_text){text, len, 0}, has_failed);
     }
     if (query_id == writing.query_id) {
@@ -547,6 +556,7 @@ static void has_ended_session(unsigned long connection_id)
     ls_held_tables_forget(connection_id);
     ls_changed_settings_forget(connection_id);
     ls_audited_parser_forget(connection_id);
+    ls_habit_forget(connection_id);
 }
 
 const struct lockstep_guard *lockstep_guard_v1(void)

@@ -13,6 +13,8 @@
  * settings that a session changes (changed_settings.h), and an applier's errors.
  * - It follows CREATE OR REPLACE TABLE ... SELECT (rule 42), and has all nodes drop a sequence
  *   that the server has dropped unreplicated.
+ * - It converts new tables (ddl/origin/late_conversion.h), and commits for a client that quits
+ *   (converted_writes.h). No event comes in time for a closed socket or a reset.
  * - It refuses the writes of mariadb/server/session/outsiders.h. */
 #ifndef LS_PROVIDER_CLIENT_GUARD_H
 #define LS_PROVIDER_CLIENT_GUARD_H

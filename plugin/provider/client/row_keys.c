@@ -2,6 +2,7 @@
 #include "plugin/provider/client/row_keys.h"
 
 #include "plugin/provider/client/context.h"
+#include "plugin/provider/client/converted_writes.h"
 #include "plugin/provider/client/row_settings.h"
 #include "plugin/provider/client/submit.h"
 #include "plugin/provider/mariadb/formats/row_hashes.h"
@@ -138,13 +139,17 @@ static void note_stored(struct ls_provider *p, struct ls_trx *trx)
 /* Before a statement that updates or deletes, the server passes the names of the table's children.
  * It may find no row to cascade to here, and one when it is replayed. */
 static void note_table(struct ls_provider *p, struct ls_trx *trx,
-                       const struct ls_piece parts[PARTS])
+                       const struct ls_piece parts[PARTS], enum ls_key_type type)
 {
     struct ls_table_traits traits;
     struct ls_key_shape shape;
 
     note_stored(p, trx);
-    if (!ls_table_traits_get_index(parts[SCHEMA], parts[TABLE], 0, &traits, &shape)) {
+    const bool is_read = ls_table_traits_get_index(parts[SCHEMA], parts[TABLE], 0, &traits, &shape);
+    if (type >= LS_KEY_UPDATE) {
+        ls_converted_writes_note(trx, parts, traits.is_converted);
+    }
+    if (!is_read) {
         return;
     }
     if (is_versioned_by_time(&traits)) {
@@ -189,6 +194,7 @@ static enum ls_rc add_row(struct ls_provider *p, struct ls_trx *trx, struct ls_r
     if (!ls_table_traits_get_index(key->parts[SCHEMA], key->parts[TABLE], index_number, &traits,
                                    &key->shape)) {
         log_unread(p, key->parts);
+        ls_converted_writes_note(trx, key->parts, false);
         return ls_row_key_exclude_table(trx->builder, key);
     }
     if (key->type >= LS_KEY_UPDATE) {
@@ -198,6 +204,7 @@ static enum ls_rc add_row(struct ls_provider *p, struct ls_trx *trx, struct ls_r
         }
         if (!ls_trx_rows_have_table(&trx->rows, traits.name)) {
             trx->may_repeat_ids |= ls_generated_ids_may_repeat(key->parts);
+            ls_converted_writes_note(trx, key->parts, traits.is_converted);
         }
         ls_unshared_note_write(p, trx, &traits);
         note_write(trx, &traits);
@@ -232,7 +239,7 @@ enum ls_rc ls_row_keys_add(struct ls_provider *p, struct ls_trx *trx, const wsre
         return add_row(p, trx, &row, is_refused);
     }
     if (count == ROW) {
-        note_table(p, trx, row.parts);
+        note_table(p, trx, row.parts, type);
     }
     return ls_submit_add_keys(trx->builder, key, 1, type);
 }

@@ -197,6 +197,7 @@ static void trx_free(struct ls_trx *trx)
     ls_key_names_free(&trx->key_names);
     ls_id_tables_free(&trx->id_tables);
     forget_rows(&trx->rows);
+    free(trx->converted);
     ls_cond_destroy(&trx->cond);
     ls_mutex_destroy(&trx->lock);
     free(trx);

@@ -137,6 +137,10 @@ struct ls_trx {
     struct ls_ws_builder *builder;
     struct ls_key_names key_names;
     struct ls_trx_rows rows;
+    /* Owned by client/converted_writes.c, like the next two. For free(); NULL: none. */
+    struct ls_converted_write *_Atomic converted;
+    bool has_unconverted_rows;
+    bool ends_its_session; /* the provider commits it for its client */
     uint64_t sequence; /* a hash of the one that its last key names; 0: none (client/deadlocks.c) */
     int64_t
         scan_seen; /* where it has looked for other streams (client/keyless.c); else INT64_MAX */

@@ -432,6 +432,11 @@ static json_t *builds_json(struct ls_provider *p)
     X(last_generated_id_time, put_unless_zero, ls_generated_ids_last_time())                       \
     X(other_engines, put_text, ls_engine_policy_name(ls_engine_choice()))                          \
     X(settings, put_json, ls_shared_settings_status())                                             \
+    X(converted_commits, put_count, ls_converted_writes_commits())                                 \
+    X(converted_open, put_text, filled(ls_converted_writes_open, ROOM(LS_CONVERTED_TEXT_SIZE)))    \
+    X(converted_lost, put_text, filled(ls_converted_writes_lost, ROOM(LS_CONVERTED_TEXT_SIZE)))    \
+    X(converted_undone, put_text,                                                                  \
+      filled(ls_converted_writes_undone, ROOM(LS_CONVERTED_TEXT_SIZE)))                            \
     X(converted_rollbacks, put_count, ls_converted_writes_rollbacks())                             \
     X(discarded_commits, put_json, json_incref(inputs_discarded(in)->first))                       \
     X(discarded_count, put_count, inputs_discarded(in)->count)                                     \

@@ -22,6 +22,7 @@
 #include "plugin/provider/mariadb/hooks/row_search.h"
 #include "plugin/provider/mariadb/hooks/sequence_statements.h"
 #include "plugin/provider/mariadb/hooks/sequence_values.h"
+#include "plugin/provider/mariadb/hooks/session_end.h"
 #include "plugin/provider/mariadb/hooks/stored_position.h"
 #include "plugin/provider/mariadb/hooks/sync_callback.h"
 #include "plugin/provider/mariadb/hooks/table_build.h"
@@ -77,6 +78,13 @@ static const struct hook hooks[] = {
      .purpose = "Keeps the causal waits of a connection that a pool has reset",
      .verified = "Exactly one slot of the exported virtual table has that exported function",
      .check = "waits"},
+    {.name = "session-end",
+     .install = ls_hook_session_end,
+     .stage = LS_HOOKS_AT_INIT,
+     .set = LS_FOR_SAFETY,
+     .purpose = "Commits the rows of converted tables for a client that leaves without a commit",
+     .verified = "Exactly one slot of the exported virtual table has that exported function",
+     .check = "local-writes"},
     {.name = "event-job",
      .install = ls_hook_event_job,
      .stage = LS_HOOKS_AT_INIT,

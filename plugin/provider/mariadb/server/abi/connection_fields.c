@@ -18,7 +18,7 @@
 #define TRIAL_STATUS 7
 
 /* Offsets in a connection; 0: unknown. */
-static _Atomic size_t error_at, retries_at, insert_id_at, row_count_at, client_flag_at;
+static _Atomic size_t error_at, retries_at, insert_id_at, row_count_at, client_flag_at, counters_at;
 static atomic_bool is_unknown;
 
 /* Gives each word its own address, so that a value which is read names its place. */
@@ -102,6 +102,24 @@ static size_t find_client_flag(const char *connection)
     return format == -1 ? retries_at - ls_series()->client_flag_to_retries : 0;
 }
 
+/* The list of status variables has the place of each counter among a session's. */
+static size_t find_counters(uintptr_t *stand_in, size_t size)
+{
+    const struct ls_server_shown *v = ls_symbols.status_variables;
+    size_t at = 0;
+
+    while (v != NULL && v->name != NULL && strcmp(v->name, "Bytes_received") != 0) {
+        v++;
+    }
+    ls_symbols.count_received(memset(stand_in, 0, size), 1);
+    while (at < size && stand_in[at / sizeof(*stand_in)] == 0) {
+        at += sizeof(*stand_in);
+    }
+    return v != NULL && v->name != NULL && at < size && at > (uintptr_t)v->value
+               ? at - (uintptr_t)v->value
+               : 0;
+}
+
 void ls_connection_fields_find(const void *connection)
 {
     const size_t size = connection != NULL ? ls_server_connection_size(connection) : SIZE_MAX;
@@ -114,6 +132,7 @@ void ls_connection_fields_find(const void *connection)
         insert_id_at = find_insert_id(stand_in, size);
         row_count_at = find_row_count(stand_in, size);
         client_flag_at = find_client_flag(connection);
+        counters_at = find_counters(stand_in, size);
     }
     is_unknown = error_at == 0 || retries_at == 0 || insert_id_at == 0 || row_count_at == 0;
     free(stand_in);
@@ -154,6 +173,11 @@ int64_t *ls_connection_row_count(void *connection)
     return field(connection, row_count_at);
 }
 
+const char *ls_connection_counters(void *connection)
+{
+    return field(connection, counters_at);
+}
+
 static struct ls_server_diagnostics *diagnostics_of(void *connection)
 {
     char *end = ls_symbols.error_text(connection) + LS_MYSQL_ERRMSG_SIZE;
@@ -180,6 +204,21 @@ void ls_connection_set_counts(void *connection, struct ls_row_counts counts)
             diagnostics_of(connection)->affected_rows = counts.affected;
         }
     }
+}
+
+struct ls_answer ls_connection_take_answer(void *connection)
+{
+    struct ls_answer answer = {.status = diagnostics_of(connection)->status};
+
+    memcpy(answer.text, ls_symbols.error_text(connection), sizeof(answer.text));
+    diagnostics_of(connection)->status = LS_DA_EMPTY;
+    return answer;
+}
+
+void ls_connection_put_answer(void *connection, const struct ls_answer *answer)
+{
+    memcpy(ls_symbols.error_text(connection), answer->text, sizeof(answer->text));
+    diagnostics_of(connection)->status = answer->status;
 }
 
 void ls_connection_end_bulk(void *connection)

@@ -6,6 +6,8 @@
 
 #include "plugin/server/constants.h"
 
+#include "plugin/server/constants.h"
+
 #include <stdint.h>
 
 /* Searches for the places, with any connection as a sample. For layouts.c. */
@@ -39,5 +41,19 @@ void ls_connection_set_counts(void *connection, struct ls_row_counts counts);
 /* Keeps the server from turning this connection's error back into the OK of a bulk statement's
  * earlier rows. Does nothing if it has no error, or the layout is unknown. */
 void ls_connection_end_bulk(void *connection);
+
+/* Returns the session's status counters, or NULL. com_status_vars has their offsets. */
+const char *ls_connection_counters(void *connection);
+
+/* The result that a connection has for its client. */
+struct ls_answer {
+    uint32_t status;
+    char text[LS_MYSQL_ERRMSG_SIZE];
+};
+
+/* Leaves the connection without a result, so that it can run a further statement. */
+struct ls_answer ls_connection_take_answer(void *connection);
+/* Replaces that statement's result by the one that was taken. */
+void ls_connection_put_answer(void *connection, const struct ls_answer *answer);
 
 #endif

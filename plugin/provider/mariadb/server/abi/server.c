@@ -256,6 +256,16 @@ bool ls_server_quotes_names(void)
     return has_option(LS_OPTION_QUOTE_SHOW_CREATE);
 }
 
+bool ls_server_has_begun(void)
+{
+    return has_option(LS_OPTION_BEGIN);
+}
+
+bool ls_server_logs_session(void)
+{
+    return has_option(LS_OPTION_BIN_LOG);
+}
+
 bool ls_server_is_in_transaction(void)
 {
     return has_option(LS_OPTION_NOT_AUTOCOMMIT | LS_OPTION_BEGIN);

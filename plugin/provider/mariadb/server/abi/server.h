@@ -59,6 +59,8 @@ bool ls_server_holds_table_locks(void);
 bool ls_server_autocommit_is_off(void);
 bool ls_server_skips_unique_checks(void); /* as a dump does */
 bool ls_server_quotes_names(void);        /* sql_quote_show_create */
+bool ls_server_has_begun(void);           /* its transaction, with BEGIN */
+bool ls_server_logs_session(void);        /* sql_log_bin */
 /* Whether the session has run BEGIN, or has autocommit off. */
 bool ls_server_is_in_transaction(void);
 /* Whether it executes a prepared statement with an array of parameters. */

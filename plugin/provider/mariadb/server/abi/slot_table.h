@@ -15,6 +15,7 @@
     X(ALTER_SEQUENCE, "Sql_cmd_alter_sequence::execute")                                           \
     X(PREPARED, "Prepared_statement::cleanup_stmt")                                                \
     X(TAKE_UP, "Wsrep_client_service::store_globals")                                              \
+    X(SESSION_END, "Wsrep_client_service::bf_rollback")                                            \
     X(ANNOUNCE, "get_thread_statement_locker")                                                     \
     X(NEXT_VALUE, "Item_func_nextval::val_int")                                                    \
     X(SET_VALUE, "Item_func_setval::val_int")                                                      \

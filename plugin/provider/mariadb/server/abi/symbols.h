@@ -75,6 +75,10 @@ typedef void ls_server_error_handler(unsigned code, const char *text, unsigned l
        void *statement, bool ends_settings)                                                        \
     VAR(0, instruments, "PSI_server", void **const)                                                \
     VAR(LS_FOR_SAFETY, client_service_table, "_ZTV20Wsrep_client_service", const void)             \
+    FN(LS_FOR_SAFETY, roll_back_client, "_ZN20Wsrep_client_service11bf_rollbackEv", int,           \
+       void *service)                                                                              \
+    FN(LS_FOR_SAFETY, count_received, "thd_increment_bytes_received", void, void *thd,             \
+       size_t size)                                                                                \
     FN(LS_FOR_SAFETY, take_up, "_ZN20Wsrep_client_service13store_globalsEv", void, void *service)  \
     VAR(LS_FOR_SAFETY, create_table, "_ZTV20Sql_cmd_create_table", const void)                     \
     VAR(LS_FOR_TRANSPARENT, event_job, "_ZTV14Event_job_data", const void)                         \

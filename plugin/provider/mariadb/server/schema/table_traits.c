@@ -6,6 +6,7 @@
 #include "plugin/provider/mariadb/server/schema/foreign_keys.h"
 #include "plugin/provider/mariadb/server/schema/frm_file.h"
 #include "plugin/provider/mariadb/server/session/session.h"
+#include "plugin/sql/engines.h"
 
 #include <stdatomic.h>
 #include <string.h>
@@ -27,6 +28,7 @@ struct answer {
     struct ls_key_shape shape;
     uint64_t name, searched;
     uint32_t has;
+    bool is_converted;
     uint8_t index_count; /* of the table */
     struct ls_id_column id;
     struct ls_weighted_columns texts;
@@ -43,7 +45,8 @@ static void pack(const struct answer *a, uint64_t words[WORDS])
 
     words[0] = s->head | (uint64_t)s->tail << 16 | (uint64_t)s->spaces << 32 |
                (uint64_t)s->trim << 48 | bit(s->unique, 56) | bit(s->absent, 57) |
-               bit(s->hashed, 58) | bit(a->id.is_unique, 59) | bit(a->id.is_in_index, 60);
+               bit(s->hashed, 58) | bit(a->id.is_unique, 59) | bit(a->id.is_in_index, 60) |
+               bit(a->is_converted, 61);
     words[1] = s->opaque;
     words[2] = a->name;
     words[3] = a->has | (uint64_t)a->index_count << 32 | (uint64_t)a->id.type << 40 |
@@ -70,6 +73,7 @@ static struct answer unpack(const uint64_t words[WORDS])
                            .name = words[2],
                            .searched = words[4],
                            .has = (uint32_t)words[3],
+                           .is_converted = (w >> 61 & 1) != 0,
                            .index_count = (uint8_t)(words[3] >> 32),
                            .id = {.type = (uint8_t)(words[3] >> 40),
                                   .offset = (uint16_t)(words[3] >> 48),
@@ -148,6 +152,7 @@ static bool read_file(struct ls_piece schema, struct ls_piece table, uint8_t ind
     *out = (struct answer){.shape.absent = true,
                            .name = ls_foreign_keys_name(path),
                            .has = frm.traits,
+                           .is_converted = frm.average_row_length == LS_ENGINES_LABEL_NUMBER,
                            .searched = frm.searched,
                            .index_count = (uint8_t)frm.index_count,
                            .id = frm.id,
@@ -200,8 +205,11 @@ bool ls_table_traits_get_index(struct ls_piece schema, struct ls_piece table, ui
         *traits = (struct ls_table_traits){.has = LS_TRAIT_UNKNOWN};
         return false;
     }
-    *traits = (struct ls_table_traits){
-        .name = answer.name, .has = answer.has, .searched = answer.searched, .texts = answer.texts};
+    *traits = (struct ls_table_traits){.name = answer.name,
+                                       .has = answer.has,
+                                       .is_converted = answer.is_converted,
+                                       .searched = answer.searched,
+                                       .texts = answer.texts};
     *shape = answer.shape;
     return true;
 }

@@ -1,6 +1,7 @@
 /* Reads the statement's command, whose name the server's Com_ counters have, and some variables. */
 #include "plugin/provider/mariadb/server/session/session.h"
 
+#include "plugin/provider/mariadb/server/abi/connection_fields.h"
 #include "plugin/provider/mariadb/server/abi/mirror_facts.h"
 #include "plugin/provider/mariadb/server/abi/series.h"
 #include "plugin/provider/mariadb/server/abi/server.h"
@@ -91,6 +92,8 @@ static const void *find_variable(const char *name)
     return ls_symbols.find_variable != NULL ? ls_symbols.find_variable(name, strlen(name)) : NULL;
 }
 
+static uintptr_t counted_offsets[LS_COUNTED_KINDS];
+
 /* 0: there is none of that name. */
 static uintptr_t counter_offset(const char *name)
 {
@@ -147,11 +150,26 @@ void ls_session_find(void)
         action_numbers[i] = number_of(actions[i].name);
     }
     if (ls_symbols.counters != NULL) {
+        counted_offsets[LS_COUNTED_BEGIN] = counter_offset("begin");
+        counted_offsets[LS_COUNTED_COMMIT] = counter_offset("commit");
+        counted_offsets[LS_COUNTED_ROLLBACK] = counter_offset("rollback");
+        counted_offsets[LS_COUNTED_SAVEPOINT] = counter_offset("savepoint");
         flush_number = number_of("flush");
         backup_number = number_of("backup");
         lock_tables_number = number_of("lock_tables");
         create_sequence_number = number_of("create_sequence");
     }
+}
+
+bool ls_session_may_have_run(enum ls_counted statement)
+{
+    const char *counters = ls_connection_counters(ls_server_connection());
+    unsigned long count = 1;
+
+    if (counters != NULL && counted_offsets[statement] != 0) {
+        memcpy(&count, counters + counted_offsets[statement], sizeof(count));
+    }
+    return count != 0;
 }
 
 bool ls_session_shows_command(void)

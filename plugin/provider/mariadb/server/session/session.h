@@ -117,4 +117,15 @@ bool ls_session_enforces_innodb(void);
 /* old_mode lacks UTF8_IS_UTF8MB3. */
 bool ls_session_takes_utf8_for_mb4(void);
 
+enum ls_counted {
+    LS_COUNTED_BEGIN,
+    LS_COUNTED_COMMIT,
+    LS_COUNTED_ROLLBACK,
+    LS_COUNTED_SAVEPOINT,
+    LS_COUNTED_KINDS
+};
+/* Whether this thread's session has begun such a statement, also in a stored program. True if that
+ * is unknown. */
+bool ls_session_may_have_run(enum ls_counted statement);
+
 #endif

@@ -182,30 +182,44 @@ unsigned ls_own_session_execute_here(const char *text)
     return error;
 }
 
-unsigned ls_own_session_execute_logged_here(const char *text)
+void *ls_own_client_open(bool logs)
 {
-    const bool logs = ls_symbols.test_options(ls_server_connection(), LS_OPTION_BIN_LOG) != 0;
     void *client = ls_symbols.sql->init(NULL);
 
-    if (client == NULL) {
-        return LS_ER_UNKNOWN_ERROR;
+    if (client != NULL && (ls_symbols.sql->connect_local(client) == NULL ||
+                           (logs && query_here(client, "SET sql_log_bin = 1") != 0))) {
+        ls_symbols.sql->close(client);
+        return NULL;
     }
-    unsigned error = ls_symbols.sql->connect_local(client) != NULL ? 0 : LS_ER_UNKNOWN_ERROR;
-    error = error == 0 && logs ? query_here(client, "SET sql_log_bin = 1") : error;
-    error = error == 0 ? query_here(client, text) : error;
-    ls_symbols.sql->close(client);
+    return client;
+}
+
+unsigned ls_own_client_execute(void *client, const char *text)
+{
+    return client != NULL ? query_here(client, text) : LS_ER_UNKNOWN_ERROR;
+}
+
+void ls_own_client_close(void *client)
+{
+    if (client != NULL) {
+        ls_symbols.sql->close(client);
+    }
+}
+
+unsigned ls_own_session_execute_logged_here(const char *text)
+{
+    void *client = ls_own_client_open(ls_server_logs_session());
+    const unsigned error = ls_own_client_execute(client, text);
+
+    ls_own_client_close(client);
     return error;
 }
 
 /* The SQL service clears the session's error before any query, so an empty one suffices. */
 void ls_own_session_clear_error(void)
 {
-    void *client = ls_symbols.sql->init(NULL);
+    void *client = ls_own_client_open(false);
 
-    if (client != NULL) {
-        if (ls_symbols.sql->connect_local(client) != NULL) {
-            (void)query_here(client, "DO 0");
-        }
-        ls_symbols.sql->close(client);
-    }
+    (void)ls_own_client_execute(client, "DO 0");
+    ls_own_client_close(client);
 }

@@ -1,0 +1,40 @@
+/* Takes the place of Wsrep_client_service::bf_rollback() in its virtual table. The server calls
+ * that when it closes a session's wsrep state: after COM_QUIT, a closed socket, wait_timeout, a
+ * reset or a change of user. The session's thread owns that state then, so no other thread rolls it
+ * back. */
+#include "plugin/provider/mariadb/hooks/session_end.h"
+
+#include "plugin/provider/mariadb/hooks/slots.h"
+#include "plugin/provider/mariadb/server/abi/server.h"
+#include "plugin/provider/mariadb/server/abi/slot_table.h"
+#include "plugin/provider/mariadb/server/abi/symbols.h"
+
+#include <string.h>
+
+static void (*_Atomic watcher)(void);
+
+void ls_session_end_watch(void (*fn)(void))
+{
+    atomic_store(&watcher, fn);
+}
+
+static int roll_back(void *service)
+{
+    ls_slot_note(LS_SLOT_SESSION_END);
+    void (*fn)(void) = atomic_load(&watcher);
+    const void *connection = ls_server_connection();
+
+    if (fn != NULL && connection != NULL &&
+        strcmp(ls_symbols.client_state(connection), "quit") == 0) {
+        fn();
+    }
+    return ls_symbols.roll_back_client(service);
+}
+
+bool ls_hook_session_end(void)
+{
+    void **slot = ls_slot_find_exported(ls_symbols.client_service_table,
+                                        (ls_slot_function *)ls_symbols.roll_back_client);
+
+    return ls_slot_replace((void *)slot, (ls_slot_function *)roll_back);
+}
