@@ -5,7 +5,7 @@ import re
 from collections.abc import Iterator
 from pathlib import Path
 
-from . import collisions, conditions, engines, generate, setbacks, undone
+from . import collisions, conditions, converted, engines, generate, setbacks, undone
 from .case import Case
 
 
@@ -19,7 +19,7 @@ def seeds(text: str) -> Iterator[int]:
 def features(text: str) -> list[str]:
     names = [name for word in text.replace(",", " ").split() for name in conditions.GROUPS.get(word, [word])]
     known = [*generate.FEATURES, *collisions.AREAS, *setbacks.AREAS, *undone.AREAS, *conditions.NAMES,
-             *conditions.GROUPS, *engines.AREAS]
+             *conditions.GROUPS, *engines.AREAS, *converted.AREAS]
     for name in set(names) - set(known):
         raise argparse.ArgumentTypeError(f"there is no feature '{name}', only: {' '.join(known)}")
     return names

@@ -16,6 +16,7 @@ BRAKE = "brake"  # a table whose rows the slow node takes long to write
 FIRED = "fired"  # has a row for each run of an event
 OUTSIDE = "_outside"  # ends the names of tables of other engines than InnoDB
 COMPARED = "_compared"  # ends the names of such tables whose rows must be equal all the same
+UNCONVERTED = "ordinary"  # the one table of the workload `converted` that has asked for InnoDB
 COUNTER = "counter"  # the value of an effect that adds 1 to a row's column v
 PARENTS = "book_parents"  # the table whose ids a burst reads with LAST_INSERT_ID()
 UNLOGGED = "book_unlogged"  # one node writes it, with sql_log_bin=0
@@ -47,7 +48,8 @@ class Step:
     sql: str
     family: str = ""
     wait: bool = False  # the next step begins only when this one has ended or is blocked
-    # commit, implicit (commits before it runs), may_commit, rollback, savepoint NAME or rollback_to NAME
+    # commit, implicit (commits before it runs), may_commit, rollback, savepoint NAME, rollback_to NAME; or leave END,
+    # which ends the session in place of a statement
     control: str = ""
     tag: int = 0  # what it writes into the column tag; no other step does
     # [table, row number, tag or None or COUNTER] or [table or "", name of an object, whether it exists]

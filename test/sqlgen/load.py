@@ -9,7 +9,7 @@ from dataclasses import dataclass, field, replace
 import pymysql
 from pymysql.constants import CLIENT, SERVER_STATUS
 
-from . import connector, rounds
+from . import connector, leaving, rounds
 from .case import ACCOUNT_PREFIX, DATABASE, OTHER_DATABASE, PASSWORD, Step
 from .hindrances import RECOVERY
 from .node import DISCONNECTED, error_of, query
@@ -33,6 +33,7 @@ class Outcome:
     was_sent: bool = True
     has_ended: bool = False
     rounds: list = field(default_factory=list)  # of a burst
+    left: leaving.Leaving | None = None  # of a step that ends its session
 
 
 def clear(nodes, timeout):
@@ -80,6 +81,8 @@ class Session(threading.Thread):
             self.outcomes.append(outcome)
             if step.burst:
                 self.repeat(outcome)
+            elif step.control.startswith("leave"):
+                self.leave(outcome)
             else:
                 self.execute(outcome)
             with self.load.progress:
@@ -107,6 +110,14 @@ class Session(threading.Thread):
         if self.connection and self.connection.open:
             self.connection.close()
         self.connection = None
+
+    def leave(self, outcome: Outcome) -> None:
+        try:
+            if self.connection:
+                outcome.left = leaving.leave(self.node, self.connection, outcome.step.control.split()[1])
+        except pymysql.Error as exception:
+            outcome.error, outcome.message = error_of(exception)
+        self.disconnect()
 
     def repeat(self, outcome: Outcome) -> None:
         for told in rounds.play(self.node, outcome.step):

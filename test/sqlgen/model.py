@@ -1,12 +1,13 @@
 """What the database may contain, given only what the clients were told. It is pure, and needs no server."""
 from collections import defaultdict
 
-from .case import COUNTER
+from .case import COUNTER, UNCONVERTED
 from .node import DISCONNECTED
 
 DEADLOCK = 1213
 FAILED_IN_COMMIT = 1180
 INTERRUPTED = {1317, 1969}  # DDL that is interrupted after it was ordered still runs
+LEAVING_FAMILIES = ("never_commits", "relies_on_rollbacks", "leave_together")
 YES, NO, MAYBE = "yes", "no", "maybe"
 
 
@@ -22,9 +23,28 @@ def fate_of_failed(outcome):
     return MAYBE if outcome.error == FAILED_IN_COMMIT else NO
 
 
-def fates(outcomes):
-    """Yields each outcome of a session with YES, NO or MAYBE: whether it is committed. Those with effects in order."""
-    pending, savepoints = [], {}
+def fate_at_end(leave, pending, habits):
+    """Returns the fate of the writes that a session leaves open, and what is wrong with its node's count of losses.
+
+    habits: the statements that begin or end a transaction, of all that the session has sent."""
+    written = [effect for outcome in pending if outcome.rows for effect in outcome.step.effects]
+    tables = {table for table, _, _ in written}
+    if not tables - {UNCONVERTED}:
+        return NO, ""
+    if not leave.left:
+        return MAYBE, ""
+    if habits or UNCONVERTED in tables or not leave.left.can_commit:
+        return NO, "" if leave.left.is_counted or "open" in habits else "a loss of rows is not counted"
+    if not leave.left.is_counted:
+        return YES, ""
+    return NO, "" if any(value == COUNTER for _, _, value in written) else "rows are lost without a conflict"
+
+
+def fates(outcomes, complaints):
+    """Yields each outcome of a session with YES, NO or MAYBE: whether it is committed. Those with effects in order.
+
+    Adds (summary, details) to complaints for each end of the session that its node has counted wrongly."""
+    pending, savepoints, habits = [], {}, set()
 
     def settle(fate, start=0):
         settled = [(outcome, fate) for outcome in pending[start:]]
@@ -35,6 +55,16 @@ def fates(outcomes):
 
     for outcome in outcomes:
         control, _, name = outcome.step.control.partition(" ")
+        if control == "leave":
+            fate, complaint = fate_at_end(outcome, pending, habits)
+            complaints += [(complaint, f"{told(outcome)}, after {told(pending[-1])}")] if complaint else []
+            habits.clear()
+            yield from settle(fate)
+            continue
+        if outcome.step.sql in ("START TRANSACTION", "COMMIT", "ROLLBACK"):
+            habits.add("open" if control == "implicit" else control)
+        if "open" in habits and not outcome.is_open:
+            habits = habits - {"open"} | {"begin"}
         if outcome.error or not outcome.has_ended:
             fate = fate_of_failed(outcome)
             if outcome.error == DEADLOCK or not outcome.is_open:
@@ -55,7 +85,9 @@ def fates(outcomes):
         pending.append(outcome)
         if not outcome.is_open:
             yield from settle(YES)
-    yield from settle(NO)
+    # A shrunk case may lack the step that ends the session.
+    never_commits = not habits and any(outcome.step.family in LEAVING_FAMILIES for outcome in pending)
+    yield from settle(MAYBE if never_commits else NO)
 
 
 class Model:
@@ -65,8 +97,9 @@ class Model:
         self.counters = defaultdict(lambda: [0, 0])  # (table, row number) -> least and greatest v
         self.undone = {}  # tag that no row may have -> its outcome
         self.void = set()
+        self.complaints = []
         for outcomes in history:
-            for outcome, fate in fates(outcomes):
+            for outcome, fate in fates(outcomes, self.complaints):
                 self.add(outcome, fate)
 
     def add(self, outcome, fate):
@@ -91,6 +124,7 @@ class Model:
 
     def violations(self, snapshot):
         """Yields (summary, details) for each way in which a node's snapshot contradicts what a client was told."""
+        yield from self.complaints
         for table, rows in snapshot.marks.items():
             for tag in {tag for _, tag, _ in rows} & self.undone.keys():
                 outcome = self.undone[tag]
