@@ -11,6 +11,7 @@ PERMITTED = {
             "it always does, and so do sequences, unless `wsrep_auto_increment_control` is off.",
     "Row order": "Parallel appliers can store the rows of a table without a primary key in another order. A statement "
                  "that numbers them then sorts the table first, with a warning.",
+    "Converted tables": "A new MyISAM, Aria or MEMORY table becomes InnoDB, and behaves as InnoDB does.",
     "Other engines": "Writes outside InnoDB are refused. With `cluster.other_engines=keep` their rows stay on the node "
                      "that wrote them.",
     "Unsafe statements": "A statement that would leave the nodes different gets error 1180 with the reason, and "
@@ -84,7 +85,7 @@ def in_manual() -> dict[str, str]:
 
 
 def as_converted(sql: str) -> str:
-    """With InnoDB in place of the storage engines that cluster.transparent replaces, and a single server does not."""
+    """With InnoDB in place of the storage engines that cluster.other_engines replaces, and a single server does not."""
     return re.sub(r"""(engine\s*=?\s*["'`]?)(MyISAM|Aria|MEMORY|HEAP)\b""", r"\1InnoDB", sql, flags=re.I)
 
 
