@@ -46,7 +46,7 @@ enum lockstep_text_event {
     LOCKSTEP_TEXT_QUIT = 4,    /* the client leaves, and its transaction is still open */
 };
 
-/* Says what a text is. Except for a warning, it follows `begins`. */
+/* Says what a text is. The first three follow `begins`. */
 typedef void (*lockstep_guard_text_fn)(enum lockstep_text_event event, const char *text,
                                        size_t len);
 

@@ -40,8 +40,6 @@ static void explain_text(const char *command, const char *text, size_t len)
         explain(LOCKSTEP_TEXT_PREPARE, text, len);
     } else if (strcmp(command, "Execute") == 0) {
         explain(LOCKSTEP_TEXT_EXECUTE, text, len);
-    } else if (strcmp(command, "Quit") == 0) {
-        explain(LOCKSTEP_TEXT_QUIT, text, len);
     }
 }
 
@@ -62,6 +60,9 @@ static void pass_general(const struct mysql_event_general *e)
 #endif
     } else if (e->event_subclass == MYSQL_AUDIT_GENERAL_STATUS) {
         provider->has_executed(e->query_id, text, len, e->general_error_code != 0);
+        if (explain != NULL && strcmp(command, "Quit") == 0) {
+            explain(LOCKSTEP_TEXT_QUIT, text, len);
+        }
         if (e->general_error_code == 0 &&
             (strcmp(command, "Reset connection") == 0 || strcmp(command, "Change user") == 0)) {
             provider->has_ended_session(e->general_thread_id);

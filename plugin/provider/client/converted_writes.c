@@ -79,9 +79,7 @@ void ls_converted_writes_end_session(void)
     struct ls_provider *p = atomic_load(&served);
     uint64_t id = 0;
     struct ls_trx *trx =
-        p != NULL && ls_server_ends_session() && ls_guarded_session_transaction(&id)
-            ? ls_trx_find(&p->client->trxs, id)
-            : NULL;
+        p != NULL && ls_guarded_session_transaction(&id) ? ls_trx_find(&p->client->trxs, id) : NULL;
 
     if (trx != NULL && trx->converted != NULL && !trx->has_unconverted_rows &&
         !trx->ends_its_session && !ls_server_is_killed() && !is_aborted(trx) &&
@@ -125,7 +123,7 @@ void ls_converted_writes_release(const struct ls_trx *trx, bool committed)
     }
     const enum ls_habit habit = trx->ends_its_session ? LS_HABIT_NONE : ls_habit_of_session();
 
-    if (ls_server_ends_session()) {
+    if (trx->ends_its_session || ls_server_closes_session()) {
         report(habit == LS_HABIT_NONE ? &lost : &undone, w,
                trx->ends_its_session       ? "has ended, and the commit of its rows has failed"
                : trx->aborted              ? "has ended after a conflict, and without a commit"

@@ -9,7 +9,7 @@ must sql 1 "CREATE DATABASE t; USE t; CREATE TABLE a (id INT PRIMARY KEY, v INT 
     CREATE TABLE raced (id INT PRIMARY KEY) ENGINE=MEMORY; CREATE TABLE plain (id INT PRIMARY KEY); CREATE TABLE held LIKE a;
     INSERT INTO a (id) VALUES (1), (2)"
 on() { sql "$1" "SET wsrep_sync_wait = 15; DO (SELECT 1 FROM mysql.db LIMIT 1); USE t; $2"; }
-says() { ctl_exits "$1" 1 status && ctl_said "$2"; }
+says() { ctl_exits "$1" 1 status >/dev/null && ctl_said "$2" >/dev/null; }
 
 mkfifo "$LS_WORK/daemon"
 client 1 --unbuffered t <"$LS_WORK/daemon" &

@@ -9,8 +9,6 @@
 #include "plugin/provider/mariadb/server/abi/slot_table.h"
 #include "plugin/provider/mariadb/server/abi/symbols.h"
 
-#include <string.h>
-
 static void (*_Atomic watcher)(void);
 
 void ls_session_end_watch(void (*fn)(void))
@@ -22,10 +20,8 @@ static int roll_back(void *service)
 {
     ls_slot_note(LS_SLOT_SESSION_END);
     void (*fn)(void) = atomic_load(&watcher);
-    const void *connection = ls_server_connection();
 
-    if (fn != NULL && connection != NULL &&
-        strcmp(ls_symbols.client_state(connection), "quit") == 0) {
+    if (fn != NULL && ls_server_closes_session() && ls_server_ends_session()) {
         fn();
     }
     return ls_symbols.roll_back_client(service);

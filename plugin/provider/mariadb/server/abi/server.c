@@ -289,6 +289,13 @@ bool ls_server_ends_session(void)
            executes(LS_COM_RESET_CONNECTION);
 }
 
+bool ls_server_closes_session(void)
+{
+    const void *connection = ls_symbols.client_state != NULL ? ls_server_connection() : NULL;
+
+    return connection != NULL && strcmp(ls_symbols.client_state(connection), "quit") == 0;
+}
+
 bool ls_server_executes_query(void)
 {
     return executes(LS_COM_QUERY);

@@ -67,8 +67,10 @@ bool ls_server_is_in_transaction(void);
 bool ls_server_executes_bulk(void);
 /* Whether it executes a statement that its client has sent as text. */
 bool ls_server_executes_query(void);
-/* Whether this thread's client has gone, or resets its session. */
+/* Whether this thread's client has gone, or resets its session. False without patches. */
 bool ls_server_ends_session(void);
+/* Whether the server closes the wsrep state of this thread's session, as it then does. */
+bool ls_server_closes_session(void);
 bool ls_server_has_locked_tables(const void *connection); /* any connection that cannot end */
 /* Sends error 1927 to this thread's client and closes its connection, as KILL does. The server
  * releases the session's locks once the statement has returned. */
