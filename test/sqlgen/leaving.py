@@ -16,6 +16,7 @@ class Leaving:
 
 
 def variable(connection: Any, name: str) -> str:
+    """Empty with another provider, whose losses then count as unreported."""
     return "".join(value for _, value in query(connection, f"SHOW GLOBAL STATUS LIKE 'lockstep_{name}'"))
 
 

@@ -45,8 +45,11 @@ static struct report lost, undone;
 
 void ls_converted_writes_serve(struct ls_provider *p)
 {
+    static const struct ls_session_end_watcher watcher = {ls_converted_writes_end_session,
+                                                          ls_converted_writes_note_unchecked};
+
     atomic_store(&served, p);
-    ls_session_end_watch(ls_converted_writes_end_session);
+    ls_session_end_watch(p != NULL ? &watcher : NULL);
 }
 
 void ls_converted_writes_note(struct ls_trx *trx, const struct ls_piece name[2], bool is_converted)
@@ -65,6 +68,30 @@ void ls_converted_writes_note(struct ls_trx *trx, const struct ls_piece name[2],
     }
 }
 
+/* Returns NULL unless this thread's client has a transaction with keys, and autocommit off. */
+static struct ls_trx *own_transaction(void)
+{
+    struct ls_provider *p = atomic_load(&served);
+    uint64_t id = 0;
+
+    return p != NULL && ls_server_autocommit_is_off() && ls_guarded_session_is_client("") &&
+                   ls_guarded_session_transaction(&id)
+               ? ls_trx_find(&p->client->trxs, id)
+               : NULL;
+}
+
+void ls_converted_writes_note_unchecked(const struct ls_piece name[2])
+{
+    struct ls_trx *trx = own_transaction();
+    struct ls_table_traits traits;
+    struct ls_key_shape shape;
+
+    if (trx != NULL) {
+        (void)ls_table_traits_get_index(name[0], name[1], 0, &traits, &shape);
+        ls_converted_writes_note(trx, name, traits.is_converted);
+    }
+}
+
 static bool is_aborted(struct ls_trx *trx)
 {
     ls_mutex_lock(&trx->lock);
@@ -76,10 +103,7 @@ static bool is_aborted(struct ls_trx *trx)
 /* A session that was killed is rolled back, as its killer expects. */
 void ls_converted_writes_end_session(void)
 {
-    struct ls_provider *p = atomic_load(&served);
-    uint64_t id = 0;
-    struct ls_trx *trx =
-        p != NULL && ls_guarded_session_transaction(&id) ? ls_trx_find(&p->client->trxs, id) : NULL;
+    struct ls_trx *trx = own_transaction();
 
     if (trx != NULL && trx->converted != NULL && !trx->has_unconverted_rows &&
         !trx->ends_its_session && !ls_server_is_killed() && !is_aborted(trx) &&

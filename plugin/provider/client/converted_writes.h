@@ -21,6 +21,9 @@ void ls_converted_writes_serve(struct ls_provider *p);
 
 /* Notes a table that this thread's transaction writes. name: its schema and its own. */
 void ls_converted_writes_note(struct ls_trx *trx, const struct ls_piece name[2], bool is_converted);
+/* Notes the same for a session without unique_checks. Once InnoDB fills one of its tables in bulk,
+ * the server passes no keys for its inserts into any other. */
+void ls_converted_writes_note_unchecked(const struct ls_piece name[2]);
 /* Commits the transaction of this thread's session, which is ending, if the rule allows it. */
 void ls_converted_writes_end_session(void);
 /* Counts and logs the end of this thread's transaction, if that matters. */

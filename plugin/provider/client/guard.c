@@ -349,6 +349,10 @@ static void locks(const char *user, const char *db, const char *table, bool writ
         return;
     }
     writing = (struct writing){.query_id = query_id};
+    if (ls_server_skips_unique_checks()) {
+        ls_converted_writes_note_unchecked(
+            (struct ls_piece[]){{db, strlen(db)}, {table, strlen(table)}});
+    }
     ls_row_keys_begin_statement(p);
     const uint32_t traits = traits_of(db, table);
     const char *fault = ls_lock_faults_of_write(db, table, traits);

@@ -23,7 +23,8 @@ must on 1 "CREATE TABLE IF NOT EXISTS parent (id INT) ENGINE=MyISAM; CREATE TABL
     INSERT INTO child VALUES (1, 1), (2, 2); ALTER TABLE child ADD FOREIGN KEY (p) REFERENCES parent (id) ON DELETE CASCADE; DELETE FROM parent WHERE id = 1"
 expect_same "a migration's foreign key cascades" 2 "$(on 2 "SELECT id FROM child")"
 must on 1 "ALTER TABLE child ENGINE=InnoDB; DO 0"
-expect_same "ENGINE=InnoDB removes the label" "" "$(on 2 "SHOW CREATE TABLE child" | grep -o AVG_ROW_LENGTH)"
+expect_same "ENGINE=InnoDB removes the label" "child 0 parent 1" "$(on 2 "SELECT TABLE_NAME, CREATE_OPTIONS LIKE '%avg_row_length%'
+    FROM information_schema.TABLES WHERE TABLE_SCHEMA = 't' AND TABLE_NAME IN ('child', 'parent') ORDER BY 1" | xargs)"
 
 expect "each end of a session keeps its rows, or counts their loss" /usr/bin/python3 "$LS_ROOT/test/cluster/uncommitted.py" \
     "$(node_dir 1)/sock" "$(node_dir 2)/sock" "$([ "$(status 1 lockstep_server_mode)" = unpatched ] && echo un)patched"

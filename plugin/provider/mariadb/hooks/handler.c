@@ -10,6 +10,7 @@
 #include "plugin/provider/mariadb/hooks/row_search.h"
 #include "plugin/provider/mariadb/hooks/sequence_statements.h"
 #include "plugin/provider/mariadb/hooks/sequence_values.h"
+#include "plugin/provider/mariadb/hooks/session_end.h"
 #include "plugin/provider/mariadb/hooks/table_build.h"
 #include "plugin/provider/mariadb/server/abi/series.h"
 #include "plugin/provider/mariadb/server/abi/slot_table.h"
@@ -42,6 +43,9 @@ static int write_row(void *handler, const uint8_t *row)
 
     if (error == 0 && ls_row_faults_refuse_insert(handler, ls_generated_ids_are_in_row(handler))) {
         return LS_HA_ERR_INTERNAL_ERROR;
+    }
+    if (error == 0) {
+        ls_session_end_note_insert(handler);
     }
     return ls_generated_ids_check_insert(handler, row, error);
 }

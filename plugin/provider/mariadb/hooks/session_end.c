@@ -8,21 +8,33 @@
 #include "plugin/provider/mariadb/server/abi/server.h"
 #include "plugin/provider/mariadb/server/abi/slot_table.h"
 #include "plugin/provider/mariadb/server/abi/symbols.h"
+#include "plugin/provider/mariadb/server/schema/open_table.h"
 
-static void (*_Atomic watcher)(void);
+static const struct ls_session_end_watcher *_Atomic watcher;
 
-void ls_session_end_watch(void (*fn)(void))
+void ls_session_end_watch(const struct ls_session_end_watcher *w)
 {
-    atomic_store(&watcher, fn);
+    atomic_store(&watcher, w);
+}
+
+void ls_session_end_note_insert(const void *handler)
+{
+    const struct ls_session_end_watcher *w = atomic_load(&watcher);
+    struct ls_piece name[2];
+
+    if (w != NULL && ls_server_skips_unique_checks() &&
+        ls_open_table_name(handler, name) == LS_OPEN_TABLE_PERMANENT) {
+        w->has_inserted(name);
+    }
 }
 
 static int roll_back(void *service)
 {
     ls_slot_note(LS_SLOT_SESSION_END);
-    void (*fn)(void) = atomic_load(&watcher);
+    const struct ls_session_end_watcher *w = atomic_load(&watcher);
 
-    if (fn != NULL && ls_server_closes_session() && ls_server_ends_session()) {
-        fn();
+    if (w != NULL && ls_server_closes_session() && ls_server_ends_session()) {
+        w->ends();
     }
     return ls_symbols.roll_back_client(service);
 }
