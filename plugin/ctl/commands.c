@@ -102,7 +102,7 @@ const struct ls_ctl_command_group ls_ctl_command_groups[] = {
     {"Find and undo a mistake", &ls_ctl_log_command},
     {"Back up and restore", &ls_ctl_backup_command},
     {"Manage certificates", &ls_ctl_tls_init_command},
-    {"Switch from Galera", &ls_ctl_migrate_check_command},
+    {"Move in from a single server or Galera", &ls_ctl_migrate_check_command},
     {0},
 };
 /* clang-format on */

@@ -84,8 +84,9 @@ bool ls_local_write_differs_by_series(const char *db, const char *table)
 static const char *advice_for(enum role role)
 {
     if (role == OF_USER) {
-        return "Convert it with ALTER TABLE ... ENGINE=InnoDB. To allow rows that exist on one "
-               "node only, run 'lockstepctl set cluster.other_engines=keep'";
+        return "Convert it with ALTER TABLE ... ENGINE=InnoDB; a counter within groups also "
+               "needs ADD KEY (column). To allow rows that exist on one node only, run "
+               "'lockstepctl set cluster.other_engines=keep'";
     }
     if (role == OF_ZONES) {
         return "Load time zones with mariadb-tzinfo-to-sql, or " ON_EACH_NODE;

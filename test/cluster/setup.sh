@@ -60,7 +60,7 @@ setup_first_node() {
     must in_space 1 ip address del 192.0.2.1/32 dev eth0
     must query 1 "USE shop; CREATE SEQUENCE numbers; CREATE TABLE old (id INT PRIMARY KEY) ENGINE=MyISAM; INSERT INTO old VALUES (1);
         CREATE EVENT nightly ON SCHEDULE EVERY 1 DAY STARTS NOW() + INTERVAL 1 DAY DO DO 1"
-    expect "the schema is checked first" unchanged 0 1 'ALTER TABLE .*old. ENGINE=InnoDB;' init production --dry-run --fix-schema
+    expect "the schema is checked first" unchanged 0 1 'ALTER TABLE .*old. ENGINE=InnoDB .*;' init production --dry-run --fix-schema
     expect "  where sequences and events need no change" eval '! ctl_said "INCREMENT BY 0|Only this node will run them"'
     expect "on a terminal, it asks whether to convert the table" eval \
         "exits_with 4 on 1 script -qec 'lockstepctl init production' /dev/null <<<n && ctl_said 'Convert 1 table to InnoDB'"

@@ -153,6 +153,7 @@ ls_test(test_copies SOURCES provider/test_copies.c LINK ls_provider PkgConfig::C
 ls_test(test_existing_rows SOURCES provider/test_existing_rows.c LINK ls_provider PkgConfig::CMOCKA)
 ls_test(test_lock_releases SOURCES sql/test_lock_releases.c LINK ls_provider PkgConfig::CMOCKA)
 ls_test(test_traceless SOURCES sql/test_traceless.c LINK ls_provider PkgConfig::CMOCKA)
+ls_test(test_client_script SOURCES sql/test_client_script.c LINK ls_sql PkgConfig::CMOCKA)
 ls_test(test_engines SOURCES sql/test_engines.c LINK ls_sql PkgConfig::CMOCKA)
 ls_test(test_ordered_writes SOURCES sql/test_ordered_writes.c LINK ls_sql PkgConfig::CMOCKA)
 ls_test(test_local_writes SOURCES sql/test_local_writes.c LINK ls_sql PkgConfig::CMOCKA)

@@ -38,7 +38,8 @@ const struct ls_ctl_option ls_setup_option_table[] = {
      "0 turns both off. Default: 9200.",
      .number = &O.health_port},
     {"fix-schema", NULL,
-     "For `init`: first convert the tables of other storage engines to InnoDB, and give sequences "
+     "For `init`: first convert the tables of other storage engines to InnoDB, all or none. "
+     "`--dry-run` tries that on a copy of each. Without `cluster.transparent`, also give sequences "
      "`INCREMENT BY 0`.",
      .flag = &O.fix_schema},
     {"other-engines", "VALUE",

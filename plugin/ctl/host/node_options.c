@@ -365,6 +365,16 @@ static void add_single_server(struct ls_ctl_buf *b)
     }
 }
 
+static void add_complete_binlog(struct ls_ctl_buf *b)
+{
+    LS_AUTO char *binlog = ls_ctl_server_setting("log-bin");
+    LS_AUTO char *updates = ls_ctl_server_setting("log-slave-updates");
+
+    if (binlog != NULL && (updates == NULL || !ls_setting_is_on(updates))) {
+        ls_ctl_buf_add(b, "\n" LS_SETUP_BINLOG_COMMENT LINE, "log_slave_updates", "ON");
+    }
+}
+
 char *ls_setup_settings_text(const struct ls_setup_member *m, const char *peers, bool bootstraps)
 {
     LS_AUTO char *url = ls_ctl_format("gcomm://%s", peers);
@@ -387,6 +397,7 @@ char *ls_setup_settings_text(const struct ls_setup_member *m, const char *peers,
         ls_ctl_buf_add(&b, "\n# The write-set log makes commits durable.\n" LINE,
                        "innodb_flush_log_at_trx_commit", "0");
     }
+    add_complete_binlog(&b);
     add_single_server(&b);
     if (!bootstraps) {
         add_server_id(&b, m);

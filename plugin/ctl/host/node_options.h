@@ -20,6 +20,8 @@ enum ls_rc ls_setup_settings_read(struct ls_setup_settings *out, struct ls_error
 
 /* The text of a new file, for free(). It keeps the provider options of the other files. */
 char *ls_setup_settings_text(const struct ls_setup_member *m, const char *peers, bool bootstraps);
+/* That text has this line if it completes a binary log that the server has already. */
+#define LS_SETUP_BINLOG_COMMENT "# The binary log also gets the commits of the other nodes.\n"
 /* Its parts, for `adopt`. `options` come just before socket.ssl_key, each with its ';'. */
 #define LS_SETUP_SCRIPT_GROUP "\n# The replication port encrypts and compresses an SST.\n[sst]\n"
 void ls_setup_settings_add_heading(struct ls_ctl_buf *b);

@@ -119,6 +119,10 @@ void ls_local_server_show_plan(const char *settings)
     }
     ls_ctl_say(LS_CTL_PLAIN, "  - Write %s", ls_setup_settings_path());
     ls_setup_show_file(settings);
+    if (strstr(settings, LS_SETUP_BINLOG_COMMENT) != NULL) {
+        ls_ctl_say(LS_CTL_PLAIN, "  - Set log_slave_updates=ON, so that the binary log also gets "
+                                 "the commits of the other nodes");
+    }
     ls_local_server_show_exposure(settings);
 }
 

@@ -5,6 +5,7 @@
 #include "gcomm/core/engine_policy.h"
 #include "plugin/ctl/cluster/privileges.h"
 #include "plugin/ctl/cluster/scheduled_events.h"
+#include "plugin/ctl/schema/names.h"
 #include "plugin/sql/misread.h"
 
 #include <stdlib.h>
@@ -14,13 +15,8 @@
 constexpr int64_t TIMEOUT_US = 60'000'000;
 #define INCREMENT " increment by "
 
-#define USER_DATABASES                                                                             \
-    "TABLE_SCHEMA NOT IN ('mysql', 'sys', 'information_schema', 'performance_schema')"
-/* Binary, because information_schema takes the tables t and T for one. */
-#define NAME                                                                                       \
-    "BINARY CONCAT('`', REPLACE(TABLE_SCHEMA, '`', '``'), '`.`', REPLACE(TABLE_NAME, '`', '``'), " \
-    "'`') AS name"
-#define TABLES "SELECT " NAME " FROM information_schema.TABLES WHERE " USER_DATABASES
+#define NAME LS_TABLE_NAME " AS name"
+#define TABLES "SELECT " NAME " FROM information_schema.TABLES WHERE " LS_USER_DATABASES
 #define BASE_TABLES TABLES " AND TABLE_TYPE IN ('BASE TABLE', 'SYSTEM VERSIONED')"
 
 /* Before `init`, a server without a provider. */
@@ -68,9 +64,9 @@ static json_t *find_tables(struct ls_doctor *d, const char *query, const char *k
     return names;
 }
 
-/* Takes the names. The text shows the first few, JSON all. NULL: there are none. */
-static json_t *report_names(struct ls_doctor *d, json_t *names, enum ls_doctor_severity severity,
-                            const char *fix, const char *kind, const char *what, const char *effect)
+json_t *ls_doctor_report_names(struct ls_doctor *d, json_t *names, enum ls_doctor_severity severity,
+                               const char *fix, const char *kind, const char *what,
+                               const char *effect)
 {
     const size_t count = json_array_size(names);
     LS_AUTO_BUF struct ls_ctl_buf shown = {};
@@ -96,8 +92,8 @@ static json_t *report_tables(struct ls_doctor *d, const char *query,
                              enum ls_doctor_severity severity, const char *fix, const char *what,
                              const char *effect)
 {
-    return report_names(d, find_tables(d, query, "Table", what), severity, fix, "Table", what,
-                        effect);
+    return ls_doctor_report_names(d, find_tables(d, query, "Table", what), severity, fix, "Table",
+                                  what, effect);
 }
 
 /* Gives a finding, which may be NULL, the statement "ALTER kind name change" for each of its names.
@@ -129,36 +125,25 @@ static void check_privileges(struct ls_doctor *d)
     }
 }
 
-/* COLUMN_KEY is also PRI for a unique index on NOT NULL columns, which serves as well. */
+/* COLUMN_KEY is also PRI for a unique index on NOT NULL columns, which serves as well. On a single
+ * server, the tables that are yet to be converted count too. */
 static void check_primary_keys(struct ls_doctor *d)
 {
-    report_tables(d,
-                  BASE_TABLES " AND ENGINE = 'InnoDB' EXCEPT SELECT " NAME
-                              " FROM information_schema.COLUMNS WHERE " USER_DATABASES
-                              " AND COLUMN_KEY = 'PRI'",
-                  LS_DOCTOR_WARNING,
-                  "Make existing columns the key, or run the statements that `lockstepctl doctor "
-                  "--key-sql DB.TABLE` prints. With Galera, never just add an AUTO_INCREMENT "
-                  "column: each node would number the rows in its own order.",
+    LS_AUTO char *query = ls_ctl_format(
+        "%s AND ENGINE IN ('InnoDB'%s) EXCEPT SELECT %s", BASE_TABLES,
+        is_standalone(d) ? ", 'MyISAM', 'Aria', 'MEMORY', 'CSV', 'ARCHIVE', 'MRG_MyISAM'" : "",
+        NAME " FROM information_schema.COLUMNS WHERE " LS_USER_DATABASES " AND COLUMN_KEY = 'PRI'");
+
+    report_tables(d, query, LS_DOCTOR_WARNING,
+                  is_standalone(d)
+                      ? "Make existing columns the key. Or add one that applications do not see, "
+                        "once the table is in InnoDB: ALTER TABLE ... ADD row_id BIGINT UNSIGNED "
+                        "INVISIBLE AUTO_INCREMENT PRIMARY KEY."
+                      : "Make existing columns the key, or run the statements that `lockstepctl "
+                        "doctor --key-sql DB.TABLE` prints. With Galera, never just add an "
+                        "AUTO_INCREMENT column: each node would number the rows in its own order.",
                   "without a primary key",
                   "Appliers can have to scan such a table, which can stall the cluster.");
-}
-
-/* On a single server there is only one version of the rows. Other storage engines, such as
- * FEDERATED, may have been chosen for a purpose. */
-static void check_standalone_engines(struct ls_doctor *d)
-{
-    const char *effect =
-        "A cluster does not replicate their rows, and by default refuses writes to them.";
-
-    offer(report_tables(d, BASE_TABLES " AND ENGINE IN ('MyISAM', 'Aria', 'MEMORY')",
-                        LS_DOCTOR_ERROR, "Convert them:", "in MyISAM, Aria or MEMORY", effect),
-          "TABLE", "ENGINE=InnoDB");
-    report_tables(d, BASE_TABLES " AND ENGINE NOT IN ('InnoDB', 'MyISAM', 'Aria', 'MEMORY')",
-                  LS_DOCTOR_ERROR,
-                  "Run ALTER TABLE ... ENGINE=InnoDB, or choose cluster.other_engines=keep and use "
-                  "them on one node only.",
-                  "not in InnoDB", effect);
 }
 
 static bool refuses_writes(const struct ls_doctor *d, const struct ls_ctl_node *n)
@@ -170,16 +155,13 @@ static bool refuses_writes(const struct ls_doctor *d, const struct ls_ctl_node *
 
 static void check_storage_engines(struct ls_doctor *d)
 {
-    if (is_standalone(d)) {
-        check_standalone_engines(d);
-        return;
-    }
     const struct ls_ctl_node *n = witness(d);
     const char *mode = n != NULL ? ls_ctl_variable(n, "wsrep_mode") : "";
     const char *fix =
         "Stop the writes to it, and run ALTER TABLE ... ENGINE=InnoDB. That is refused "
         "if the nodes have different rows. Then first copy those of the right node, with "
-        "`lockstepctl repair DB.TABLE --from NODE`.";
+        "`lockstepctl repair DB.TABLE --from NODE`. If an AUTO_INCREMENT column counts within "
+        "groups, also ADD KEY on it in that statement.";
     LS_AUTO char *replicated =
         ls_ctl_format("ENGINE IN ('%s', '%s')", strstr(mode, "REPLICATE_MYISAM") ? "MyISAM" : "-",
                       strstr(mode, "REPLICATE_ARIA") ? "Aria" : "-");
@@ -209,7 +191,7 @@ static void check_hash_keys(struct ls_doctor *d)
     }
     report_tables(d,
                   BASE_TABLES " AND ENGINE = 'InnoDB' INTERSECT SELECT " NAME
-                              " FROM information_schema.STATISTICS WHERE " USER_DATABASES
+                              " FROM information_schema.STATISTICS WHERE " LS_USER_DATABASES
                               " AND NON_UNIQUE = 0 AND INDEX_TYPE = 'HASH'",
                   LS_DOCTOR_WARNING,
                   "Make a prefix of the column unique instead. Or, to compare whole values byte "
@@ -247,12 +229,13 @@ static void check_automatic_partitions(struct ls_doctor *d)
             json_array_append(names, name);
         }
     }
-    report_names(d, names, LS_DOCTOR_WARNING,
-                 "Give ALTER TABLE the PARTITION BY clause of SHOW CREATE TABLE, without AUTO. "
-                 "From then on, add partitions with ALTER TABLE ... ADD PARTITION.",
-                 "Table", what,
-                 "A write that is rolled back can add a partition on its own node only, and a "
-                 "later DROP PARTITION then gets that node voted out.");
+    ls_doctor_report_names(
+        d, names, LS_DOCTOR_WARNING,
+        "Give ALTER TABLE the PARTITION BY clause of SHOW CREATE TABLE, without AUTO. "
+        "From then on, add partitions with ALTER TABLE ... ADD PARTITION.",
+        "Table", what,
+        "A write that is rolled back can add a partition on its own node only, and a "
+        "later DROP PARTITION then gets that node voted out.");
 }
 
 /* SHOW CREATE needs no privilege to read rows. False: the failure has been reported. */
@@ -296,29 +279,30 @@ static void check_sequences(struct ls_doctor *d)
             json_array_append(increment == 1 ? plain : others, name);
         }
     }
-    offer(report_names(d, plain, LS_DOCTOR_WARNING,
-                       "Give each node its own values, with gaps, as for AUTO_INCREMENT:",
-                       "Sequence", "with INCREMENT BY 1", effect),
+    offer(ls_doctor_report_names(d, plain, LS_DOCTOR_WARNING,
+                                 "Give each node its own values, with gaps, as for AUTO_INCREMENT:",
+                                 "Sequence", "with INCREMENT BY 1", effect),
           "SEQUENCE", "INCREMENT BY 0");
-    report_names(d, others, LS_DOCTOR_WARNING,
-                 "Use it on one node only. Or, if it may count upwards in other steps, run ALTER "
-                 "SEQUENCE ... INCREMENT BY 0.",
-                 "Sequence", "with another increment than 0 or 1", effect);
+    ls_doctor_report_names(
+        d, others, LS_DOCTOR_WARNING,
+        "Use it on one node only. Or, if it may count upwards in other steps, run ALTER "
+        "SEQUENCE ... INCREMENT BY 0.",
+        "Sequence", "with another increment than 0 or 1", effect);
 }
 
 static void check_events(struct ls_doctor *d)
 {
     if (is_standalone(d)) {
-        report_names(d,
-                     find_tables(d,
-                                 "SELECT CONCAT('`', REPLACE(EVENT_SCHEMA, '`', '``'), '`.`',"
-                                 " REPLACE(EVENT_NAME, '`', '``'), '`') AS name"
-                                 " FROM information_schema.EVENTS WHERE STATUS = 'ENABLED'",
-                                 "Event", "to be run"),
-                     LS_DOCTOR_NOTE,
-                     "`lockstepctl status` names an event that runs on several nodes, or on none.",
-                     "Event", "to be run",
-                     "Only this node will run them, as long as it receives no SST.");
+        ls_doctor_report_names(
+            d,
+            find_tables(d,
+                        "SELECT CONCAT('`', REPLACE(EVENT_SCHEMA, '`', '``'), '`.`',"
+                        " REPLACE(EVENT_NAME, '`', '``'), '`') AS name"
+                        " FROM information_schema.EVENTS WHERE STATUS = 'ENABLED'",
+                        "Event", "to be run"),
+            LS_DOCTOR_NOTE,
+            "`lockstepctl status` names an event that runs on several nodes, or on none.", "Event",
+            "to be run", "Only this node will run them, as long as it receives no SST.");
         return;
     }
     json_auto_t *findings = ls_doctor_event_findings(d->cluster);
@@ -373,11 +357,12 @@ const struct ls_doctor_check ls_doctor_tables_checks[] = {
     {0},
 };
 
-json_t *ls_doctor_schema_findings(const struct ls_ctl_cluster *c, enum ls_ctl_provider target)
+json_t *ls_doctor_schema_findings(const struct ls_ctl_cluster *c, enum ls_ctl_provider target,
+                                  const struct ls_ctl_list *ignored)
 {
     struct ls_doctor d = {
         .cluster = c, .timeout_us = TIMEOUT_US, .findings = json_array(), .target = target};
 
-    ls_doctor_run(&d, ls_doctor_tables_checks, &(struct ls_ctl_list){});
+    ls_doctor_run(&d, ls_doctor_tables_checks, ignored);
     return d.findings;
 }

@@ -3,6 +3,7 @@
 
 #include "gcomm/core/engine_policy.h"
 #include "plugin/ctl/os/terminal.h"
+#include "plugin/sql/engines.h"
 #include "plugin/sql/local_writes.h"
 
 #include <stdio.h>
@@ -12,16 +13,39 @@ constexpr int64_t TIMEOUT_US = 60'000'000;
     "Give --fix-schema to convert them to InnoDB, --other-engines=keep to allow rows that exist "  \
     "on one node only, or --other-engines=refuse to leave them read-only"
 
-/* InnoDB refuses some of these options, and takes KEY_BLOCK_SIZE for a compression. */
-#define PLAIN_OPTIONS                                                                              \
-    " ROW_FORMAT=DEFAULT TRANSACTIONAL=DEFAULT PAGE_CHECKSUM=DEFAULT KEY_BLOCK_SIZE=0"
-
+/* A table that cannot be opened shows no engine. */
 static const char query[] =
-    "SELECT CONCAT('`', REPLACE(TABLE_SCHEMA, '`', '``'), '`.`', REPLACE(TABLE_NAME, '`', '``'),"
-    " '`') AS name, ENGINE AS engine, CREATE_OPTIONS REGEXP"
-    " 'row_format|transactional|page_checksum|key_block_size' AS has_options"
-    " FROM information_schema.TABLES WHERE ENGINE <> 'InnoDB' AND TABLE_SCHEMA NOT IN"
-    " ('mysql', 'sys', 'information_schema', 'performance_schema') ORDER BY 1";
+    "SELECT " LS_TABLE_NAME " AS name, TABLE_SCHEMA AS db, TABLE_NAME AS `table`, ENGINE AS engine,"
+    " TABLE_TYPE AS type, TABLE_ROWS AS `rows`, DATA_LENGTH + INDEX_LENGTH AS bytes,"
+    " REGEXP_REPLACE(CREATE_OPTIONS, 'partitioned$', '') AS options"
+    " FROM information_schema.TABLES WHERE TABLE_TYPE <> 'VIEW' AND NOT ENGINE <=> 'InnoDB' "
+    "AND " LS_USER_DATABASES " ORDER BY 1";
+
+/* False: the query has failed. */
+static bool add_statements(struct ls_ctl_node *n, json_t *t)
+{
+    const char *name = ls_ctl_json_get(t, "name");
+    LS_AUTO_BUF struct ls_ctl_buf where = {};
+
+    ls_ctl_buf_sql(&where, "TABLE_SCHEMA = '%s' AND TABLE_NAME = '%s'", ls_ctl_json_get(t, "db"),
+                   ls_ctl_json_get(t, "table"));
+    LS_AUTO char *counter = ls_ctl_value(
+        n,
+        "SELECT %s FROM information_schema.COLUMNS WHERE %s AND INSTR(EXTRA, 'auto_increment') AND "
+        "COLUMN_NAME NOT IN (SELECT COLUMN_NAME FROM information_schema.STATISTICS WHERE %s AND "
+        "SEQ_IN_INDEX = 1)",
+        LS_QUOTED("COLUMN_NAME"), where.text, where.text);
+    LS_AUTO char *key = ls_ctl_format("ADD KEY (%s), ", counter != NULL ? counter : "");
+    LS_AUTO char *sql =
+        ls_ctl_format("ALTER TABLE %s %s" LS_ENGINES_CLAUSES, name, counter != NULL ? key : "");
+    LS_AUTO char *back = ls_ctl_format("ALTER TABLE %s ENGINE=%s " LS_ENGINES_NO_LABEL " %s", name,
+                                       ls_ctl_json_get(t, "engine"), ls_ctl_json_get(t, "options"));
+
+    json_object_set_new(t, "counter", ls_ctl_json_text(counter));
+    json_object_set_new(t, "sql", ls_ctl_json_text(sql));
+    json_object_set_new(t, "back", ls_ctl_json_text(back));
+    return counter != NULL || n->error_number == 0;
+}
 
 json_t *ls_other_engines_find(struct ls_ctl_node *n)
 {
@@ -29,23 +53,17 @@ json_t *ls_other_engines_find(struct ls_ctl_node *n)
 
     n->timeout_us = usual_us != 0 && usual_us < TIMEOUT_US ? TIMEOUT_US : usual_us;
     json_auto_t *rows = ls_ctl_rows(n, "%s", query);
-    n->timeout_us = usual_us;
-    if (rows == NULL) {
-        return NULL;
-    }
-    json_t *tables = json_array();
-    LS_EACH_JSON (row, rows) {
-        if (ls_local_write_engine_keeps_rows(ls_ctl_json_get(row, "engine"))) {
-            LS_AUTO char *sql =
-                ls_ctl_format("ALTER TABLE %s ENGINE=InnoDB%s", ls_ctl_json_get(row, "name"),
-                              ls_ctl_json_is(row, "has_options", "1") ? PLAIN_OPTIONS : "");
+    json_auto_t *tables = json_array();
+    bool ok = rows != NULL;
 
-            json_array_append_new(
-                tables, json_pack("{s:O, s:O, s:o}", "name", json_object_get(row, "name"), "engine",
-                                  json_object_get(row, "engine"), "sql", ls_ctl_json_text(sql)));
+    n->timeout_us = usual_us;
+    LS_EACH_JSON (row, rows) {
+        if (ok && ls_local_write_engine_keeps_rows(ls_ctl_json_get(row, "engine"))) {
+            ok = add_statements(n, row);
+            json_array_append(tables, row);
         }
     }
-    return tables;
+    return ok ? json_incref(tables) : NULL;
 }
 
 enum ls_ctl_exit ls_other_engines_check_option(const char *value)
@@ -70,31 +88,4 @@ bool ls_other_engines_ask(const json_t *tables, enum ls_ctl_exit *code)
     ls_ctl_say(LS_CTL_WARN, "Writes to tables outside InnoDB will be refused. " CHOICES ".");
     return !ls_ctl_common.dry_run &&
            ls_ctl_confirm(code, "Convert %zu table%s to InnoDB now?", count, count == 1 ? "" : "s");
-}
-
-enum ls_ctl_exit ls_other_engines_convert(struct ls_ctl_node *n, const json_t *tables,
-                                          const char *outcome)
-{
-    const int64_t usual_us = n->timeout_us;
-    enum ls_ctl_exit code = LS_CTL_OK;
-
-    LS_EACH_JSON (t, tables) {
-        if (ls_ctl_json_is(t, "engine", "MRG_MyISAM")) {
-            return ls_ctl_fail(LS_CTL_REFUSED,
-                               "Nothing was changed: the MERGE table %s cannot include InnoDB "
-                               "tables. Replace it by a view or a partitioned table first",
-                               ls_ctl_json_get(t, "name"));
-        }
-    }
-    n->timeout_us = 0;
-    for (size_t i = 0; code == LS_CTL_OK && i < json_array_size(tables); i++) {
-        const char *sql = ls_ctl_json_get(json_array_get(tables, i), "sql");
-
-        ls_ctl_say(LS_CTL_PLAIN, "%s;", sql);
-        if (!ls_ctl_exec(n, "%s", sql)) {
-            code = ls_ctl_fail(LS_CTL_FAILED, "%s failed: %s. %s", sql, n->error, outcome);
-        }
-    }
-    n->timeout_us = usual_us;
-    return code;
 }

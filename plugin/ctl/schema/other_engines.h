@@ -5,9 +5,12 @@
 
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/cluster/node.h"
+#include "plugin/ctl/schema/names.h"
 
-/* Returns rows with `name`, which is quoted, `engine`, and the `sql` that converts the table, for
- * json_decref(). NULL: the query has failed, and n->error says why. */
+/* Returns a row for each table, for json_decref(). It has the quoted `name`; `db`, `table`,
+ * `engine`, `type`, `rows` and `bytes`; the quoted `counter`, if a column counts within groups; the
+ * `sql` that converts the table, and gives that column an index; and the statement that converts it
+ * `back`. NULL: a query has failed, and n->error says why. */
 json_t *ls_other_engines_find(struct ls_ctl_node *n);
 
 /* Checks the value of --other-engines, which may be NULL. */
@@ -17,9 +20,5 @@ enum ls_ctl_exit ls_other_engines_check_option(const char *value);
  * asks on a terminal whether to convert them. --yes is no answer. True: convert them. False: return
  * *code, which is LS_CTL_OK only with --dry-run. */
 bool ls_other_engines_ask(const json_t *tables, enum ls_ctl_exit *code);
-
-/* Converts them one by one, and stops at the first error. `outcome` ends its message. */
-enum ls_ctl_exit ls_other_engines_convert(struct ls_ctl_node *n, const json_t *tables,
-                                          const char *outcome);
 
 #endif

@@ -4,6 +4,7 @@
  * then. So a repeated command bootstraps only a cluster that has never had a second member. */
 #include "gcomm/core/engine_policy.h"
 #include "plugin/ctl/cli/command.h"
+#include "plugin/ctl/cli/interrupt.h"
 #include "plugin/ctl/cli/option_file.h"
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/cluster/admin_login.h"
@@ -23,7 +24,7 @@
 #include "plugin/ctl/host/tls_renewal.h"
 #include "plugin/ctl/host/unpatched_settings.h"
 #include "plugin/ctl/os/terminal.h"
-#include "plugin/ctl/schema/checks.h"
+#include "plugin/ctl/schema/move_in.h"
 #include "plugin/ctl/schema/other_engines.h"
 #include "sst/state/grastate.h"
 #include "wsrep/base/options.h"
@@ -56,28 +57,57 @@ static bool expects_switch(void)
            !(is_set_to_no("cluster.transparent") || is_set_to_no("server.patches"));
 }
 
-/* Under cluster.transparent, sequences and events need no change. */
-static json_t *examine(struct ls_ctl_node *n)
+/* The server's tables outside InnoDB, and the findings. */
+struct schema {
+    json_t *tables, *findings;
+};
+
+static void schema_free(struct schema *s)
 {
-    json_t *findings = ls_doctor_schema_findings(&(struct ls_ctl_cluster){.nodes = &n, .count = 1},
-                                                 LS_CTL_LOCKSTEP);
-    const bool is_transparent = expects_switch();
-
-    for (size_t i = json_array_size(findings); is_transparent && i-- > 0;) {
-        const json_t *f = json_array_get(findings, i);
-
-        if (ls_ctl_json_is(f, "check", "sequences") || ls_ctl_json_is(f, "check", "events")) {
-            json_array_remove(findings, i);
-        }
-    }
-    return findings;
+    json_decref(s->tables);
+    json_decref(s->findings);
 }
 
-static enum ls_ctl_exit run_fixes(struct ls_ctl_node *n, const json_t *findings)
+static enum ls_ctl_exit examine(struct ls_ctl_node *n, bool with_rows, struct schema *s)
+{
+    schema_free(s);
+    *s = (struct schema){.tables = ls_other_engines_find(n)};
+    if (s->tables == NULL) {
+        return ls_ctl_fail(LS_CTL_FAILED, "Cannot list the tables: %s. " NO_NODE, n->error);
+    }
+    s->findings = ls_move_in_findings(&(struct ls_move_in){.way = LS_MOVE_BY_INIT,
+                                                           .trial = {n, n, with_rows},
+                                                           .is_transparent = expects_switch()},
+                                      s->tables);
+    return ls_ctl_interrupted() ? ls_ctl_fail(LS_CTL_STOPPED, "Interrupted. " NO_NODE) : LS_CTL_OK;
+}
+
+static size_t count_findings(const struct schema *s, const char *check)
+{
+    size_t count = 0;
+
+    LS_EACH_JSON (f, s->findings) {
+        count += ls_ctl_json_is(f, "check", check);
+    }
+    return count;
+}
+
+static void report(const struct schema *s)
+{
+    LS_EACH_JSON (f, s->findings) {
+        ls_doctor_print_finding(f);
+    }
+    if (json_array_size(s->findings) > 0) {
+        ls_ctl_blank_line();
+    }
+}
+
+static enum ls_ctl_exit fix_sequences(struct ls_ctl_node *n, const json_t *findings)
 {
     n->timeout_us = 0;
-    LS_EACH_JSON (finding, findings) {
-        const json_t *sql = json_object_get(finding, "sql");
+    LS_EACH_JSON (f, findings) {
+        const json_t *sql =
+            ls_ctl_json_is(f, "check", "sequences") ? json_object_get(f, "sql") : NULL;
 
         LS_EACH_JSON (item, sql) {
             const char *statement = json_string_value(item);
@@ -91,20 +121,29 @@ static enum ls_ctl_exit run_fixes(struct ls_ctl_node *n, const json_t *findings)
     return LS_CTL_OK;
 }
 
-static void report(const json_t *findings)
+/* Prints the findings and refuses, if one of them is in the way. */
+static enum ls_ctl_exit check_obstacles(const struct schema *s, bool converts)
 {
-    bool fixable = false;
+    if (count_findings(s, LS_MOVE_CHECK_START) == 0 &&
+        (!converts || count_findings(s, LS_MOVE_CHECK_CONVERSION) == 0)) {
+        return LS_CTL_OK;
+    }
+    report(s);
+    return ls_ctl_fail(LS_CTL_REFUSED, "Nothing was changed, and no table was converted. Fix the "
+                                       "errors above, and repeat the command");
+}
 
-    LS_EACH_JSON (f, findings) {
-        ls_doctor_print_finding(f);
-        fixable = fixable || json_array_size(json_object_get(f, "sql")) > 0;
+/* A dry run ends after the trial. */
+static enum ls_ctl_exit convert(struct ls_ctl_node *n, struct schema *s)
+{
+    LS_TRY(examine(n, true, s));
+    LS_TRY(check_obstacles(s, true));
+    if (ls_ctl_common.dry_run) {
+        return LS_CTL_OK;
     }
-    if (json_array_size(findings) > 0) {
-        ls_ctl_blank_line();
-    }
-    if (fixable) {
-        ls_ctl_say(LS_CTL_PLAIN, "With --fix-schema, init runs the statements above.");
-    }
+    LS_TRY(ls_conversion_run(n, s->tables, NO_NODE));
+    LS_TRY(ls_setup_options.fix_schema ? fix_sequences(n, s->findings) : LS_CTL_OK);
+    return examine(n, false, s);
 }
 
 static enum ls_ctl_exit confirm(const json_t *findings)
@@ -128,9 +167,9 @@ static bool has_engine_choice(void)
     return value != NULL || ls_setup_options.other_engines != NULL;
 }
 
-/* Prints what `doctor` would find in a cluster of this server, and with --fix-schema runs the fixes
- * that are statements. If errors or warnings remain, it asks whether to go on, but only on a
- * terminal. Any code but LS_CTL_OK has been explained. */
+/* Prints what `migrate check` would find, and with --fix-schema converts the tables and the
+ * sequences. If errors or warnings remain, it asks whether to go on, but only on a terminal. Any
+ * code but LS_CTL_OK has been explained. */
 static enum ls_ctl_exit schema_check(struct ls_ctl_node *n)
 {
     if (n->mysql == NULL) {
@@ -142,29 +181,24 @@ static enum ls_ctl_exit schema_check(struct ls_ctl_node *n)
                                 "'lockstepctl doctor' before you add a node.");
         return LS_CTL_OK;
     }
-    json_auto_t *tables = ls_other_engines_find(n);
+    LS_AUTO_BY(schema_free) struct schema s = {};
     enum ls_ctl_exit code = LS_CTL_OK;
 
-    if (tables == NULL) {
-        return ls_ctl_fail(LS_CTL_FAILED, "Nothing was changed: cannot list the tables: %s",
-                           n->error);
+    if (!ls_conversion_lock(n)) {
+        return ls_ctl_fail(LS_CTL_FAILED, "Nothing was changed: %s", n->error);
     }
-    if (ls_setup_options.fix_schema && !ls_ctl_common.dry_run) {
-        code = ls_other_engines_convert(n, tables, NO_NODE);
-        json_auto_t *fixes = code == LS_CTL_OK ? examine(n) : NULL;
-        code = code != LS_CTL_OK ? code : run_fixes(n, fixes);
+    LS_TRY(ls_setup_options.fix_schema ? convert(n, &s) : examine(n, false, &s));
+    LS_TRY(check_obstacles(&s, false));
+    report(&s);
+    const size_t count = json_array_size(s.tables);
+    if (count > 0 && ls_setup_options.fix_schema) {
+        ls_ctl_say(LS_CTL_PLAIN, "The trial has passed: --fix-schema will convert %zu table%s.",
+                   count, count == 1 ? "" : "s");
+    } else if (count > 0 && !has_engine_choice() && ls_other_engines_ask(s.tables, &code)) {
+        code = convert(n, &s);
     }
-    json_t *findings = code == LS_CTL_OK ? examine(n) : NULL;
-    report(findings);
-    if (json_array_size(tables) > 0 && !ls_setup_options.fix_schema && !has_engine_choice() &&
-        ls_other_engines_ask(tables, &code)) {
-        code = ls_other_engines_convert(n, tables, NO_NODE);
-        json_decref(findings);
-        findings = examine(n);
-    }
-    code = code != LS_CTL_OK ? code : confirm(findings);
-    ls_setup_add_findings(findings);
-    return code;
+    ls_setup_add_findings(json_incref(s.findings));
+    return code != LS_CTL_OK ? code : confirm(s.findings);
 }
 
 /* ---- the command ---- */
@@ -444,8 +478,8 @@ const struct ls_ctl_command ls_ctl_init_command = {
         "other option files, restarts the server as a cluster of one node, and creates the admin "
         "login. The server keeps its databases. Run it as root, and then `invite` nodes.\n\n"
         "It first checks that `mariadbd` reads the new file, and that no other overrides it. It "
-        "prints what `doctor` would find in the schema, and on a terminal asks whether to go "
-        "on.\n\n"
+        "prints what `migrate check` would find, and on a terminal asks whether to go on. "
+        "With `log_bin`, it also sets `log_slave_updates`.\n\n"
         "After a `restore`, it takes the former cluster's settings out of the option files.\n\n"
         "After an interruption, repeat it. On a node of that cluster it changes nothing, and exits "
         "with 1 unless the node is `Synced`. It refuses a server of another cluster, and a machine "

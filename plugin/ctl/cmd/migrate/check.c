@@ -1,9 +1,16 @@
-/* lockstepctl migrate check: prints the findings for a running cluster. */
+/* lockstepctl migrate check: prints the findings for a running cluster, a single server or a dump.
+ */
+#include "gcomm/core/engine_policy.h"
+#include "plugin/ctl/cli/interrupt.h"
 #include "plugin/ctl/cli/output.h"
+#include "plugin/ctl/cli/server_version.h"
+#include "plugin/ctl/cmd/migrate/dump.h"
 #include "plugin/ctl/cmd/migrate/findings.h"
 #include "plugin/ctl/cmd/migrate/plan.h"
+#include "plugin/ctl/cmd/migrate/trial_server.h"
 #include "plugin/ctl/host/unpatched_settings.h"
 #include "plugin/ctl/schema/checks.h"
+#include "plugin/ctl/schema/move_in.h"
 #include "plugin/ctl/schema/other_engines.h"
 
 static const char *other_engines;
@@ -12,8 +19,8 @@ static const struct ls_ctl_option options[] = {
     {"to", "PROVIDER", "`lockstep` or `galera`. Default: the one not in use.",
      .text = &ls_migrate_to},
     {"other-engines", "VALUE",
-     "The `cluster.other_engines` that you will set after the switch. Without it, a table outside "
-     "InnoDB is a blocker.",
+     "The `cluster.other_engines` that you will set. Without it, a Galera cluster's table outside "
+     "InnoDB is a blocker. With `keep`, no such table of a single server or a dump is.",
      .text = &other_engines},
     {0}};
 
@@ -30,30 +37,35 @@ static bool expects_transparent(const struct ls_ctl_cluster *c)
     return expects;
 }
 
+/* Returns a finding of `doctor` in the form of findings.h. */
+static json_t *translate(const json_t *f, const char *level)
+{
+    LS_AUTO_BUF struct ls_ctl_buf text = {};
+
+    ls_ctl_buf_add(&text, "%s %s", ls_ctl_json_get(f, "problem"), ls_ctl_json_get(f, "fix"));
+    LS_EACH_JSON (statement, json_object_get(f, "sql")) {
+        ls_ctl_buf_add(&text, " %s;", json_string_value(statement));
+    }
+    text.text[text.size - 1] = '\0'; /* the full stop is added when it is printed */
+    return json_pack("{s:s, s:o, s:[], s:O, s:O*, s:O*}", "level", level, "text",
+                     ls_ctl_json_text(text.text), "nodes", "check", json_object_get(f, "check"),
+                     "sql", json_object_get(f, "sql"), "tables", json_object_get(f, "tables"));
+}
+
 /* The switch changes no table, so none of these findings is a blocker. */
 static void add_schema(json_t *findings, const struct ls_ctl_cluster *c,
                        enum ls_ctl_provider target)
 {
-    json_auto_t *found = ls_doctor_schema_findings(c, target);
     const bool is_transparent = target == LS_CTL_LOCKSTEP && expects_transparent(c);
+    json_auto_t *found = ls_doctor_schema_findings(
+        c, target, &(struct ls_ctl_list){(const char *[]){"sequences"}, is_transparent});
 
     LS_EACH_JSON (f, found) {
-        if (is_transparent && ls_ctl_json_is(f, "check", "sequences")) {
-            continue;
-        }
-        bool note = ls_ctl_json_is(f, "severity", "note");
-        LS_AUTO_BUF struct ls_ctl_buf text = {};
+        const bool note = ls_ctl_json_is(f, "severity", "note");
 
-        ls_ctl_buf_add(&text, "%s %s", ls_ctl_json_get(f, "problem"), ls_ctl_json_get(f, "fix"));
-        LS_EACH_JSON (statement, json_object_get(f, "sql")) {
-            ls_ctl_buf_add(&text, " %s;", json_string_value(statement));
-        }
-        text.text[text.size - 1] = '\0'; /* the full stop is added when it is printed */
         json_array_insert_new(
             findings, json_array_size(findings) - (note ? 0 : ls_migrate_count(findings, "note")),
-            json_pack("{s:s, s:o, s:[], s:O, s:O*}", "level", note ? "note" : "warning", "text",
-                      ls_ctl_json_text(text.text), "nodes", "check", json_object_get(f, "check"),
-                      "sql", json_object_get(f, "sql")));
+            translate(f, note ? "note" : "warning"));
     }
 }
 
@@ -75,7 +87,8 @@ static void add_other_engines(json_t *findings, struct ls_ctl_node *n)
         ls_ctl_buf_add(&text,
                        "Lockstep refuses writes to tables outside InnoDB. To allow rows that "
                        "exist on one node only, check again with --other-engines=keep. Or "
-                       "convert them, once all nodes have the same rows:");
+                       "convert them, once all nodes have the same rows. With ADD KEY, a column "
+                       "that has counted within groups counts across its table:");
         LS_EACH_JSON (t, tables) {
             ls_ctl_buf_add(&text, "%s %s", json_array_size(sql) > 0 ? ";" : "",
                            ls_ctl_json_get(t, "sql"));
@@ -121,6 +134,67 @@ static enum ls_ctl_exit report(const struct ls_ctl_cluster *c, enum ls_ctl_provi
     return ready ? LS_CTL_OK : LS_CTL_PROBLEM;
 }
 
+/* ---- a single server or a dump ---- */
+
+/* Prints the findings by their severity. */
+static enum ls_ctl_exit report_move(const json_t *found, const char *subject)
+{
+    static const char *const levels[] = {"blocker", "warning", "note"};
+    json_t *findings = json_array();
+
+    for (int severity = LS_DOCTOR_ERROR; severity <= LS_DOCTOR_NOTE; severity++) {
+        LS_EACH_JSON (f, found) {
+            if (ls_ctl_json_is(f, "severity",
+                               ls_doctor_severity_name((enum ls_doctor_severity)severity))) {
+                ls_doctor_print_finding(f);
+                json_array_append_new(findings, translate(f, levels[severity]));
+            }
+        }
+    }
+    const bool ready = ls_migrate_count(findings, "blocker") == 0;
+    if (json_array_size(findings) > 0) {
+        ls_ctl_blank_line();
+    }
+    ls_ctl_say(ready ? LS_CTL_GOOD : LS_CTL_BAD, "%s %s", subject,
+               ready ? "is ready to move into a cluster."
+                     : "is not ready: fix the errors, and check again.");
+    ls_ctl_print_json(json_pack("{s:s, s:b, s:o, s:[]}", "to", "lockstep", "ready", ready,
+                                "findings", findings, "steps"));
+    return ready ? LS_CTL_OK : LS_CTL_PROBLEM;
+}
+
+/* Checks the server, or else the dump. A server gets only queries. */
+static enum ls_ctl_exit check_move(struct ls_ctl_node *server, const char *dump)
+{
+    LS_AUTO_BY(ls_trial_server_close) struct ls_trial_server judge = {};
+    json_auto_t *found = json_array();
+    struct ls_error err;
+
+    if (server == NULL && ls_dump_replay(dump, &judge, found, &err) != LS_OK) {
+        return ls_ctl_fail(ls_ctl_interrupted() ? LS_CTL_STOPPED : LS_CTL_FAILED, "%s", err.text);
+    }
+    struct ls_ctl_node *source = server != NULL ? server : judge.node;
+    json_auto_t *tables = ls_other_engines_find(source);
+    if (tables == NULL) {
+        return ls_ctl_fail(LS_CTL_FAILED, "Cannot list the tables: %s", source->error);
+    }
+    if (judge.node == NULL && json_array_size(tables) > 0 &&
+        ls_trial_server_start(&judge, &err) != LS_OK) {
+        return ls_ctl_fail(ls_ctl_interrupted() ? LS_CTL_STOPPED : LS_CTL_FAILED, "%s", err.text);
+    }
+    const struct ls_move_in move = {
+        .way = server != NULL ? LS_MOVE_FROM_SERVER : LS_MOVE_FROM_DUMP,
+        .trial = {source, judge.node},
+        .is_transparent = !ls_unpatched_is_likely(ls_server_series(), NULL),
+        .keeps_engines =
+            other_engines != NULL && ls_engine_policy_parse(other_engines) == LS_ENGINES_KEEP};
+    json_auto_t *more = ls_move_in_findings(&move, tables);
+
+    json_array_extend(found, more);
+    return ls_ctl_interrupted() ? ls_ctl_fail(LS_CTL_STOPPED, "Interrupted")
+                                : report_move(found, server != NULL ? "The server" : "The dump");
+}
+
 static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
 {
     enum ls_ctl_provider target = ls_migrate_to != NULL ? ls_migrate_target() : LS_CTL_LOCKSTEP;
@@ -129,9 +203,17 @@ static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
     if (target == LS_CTL_NO_PROVIDER || ls_other_engines_check_option(other_engines) != LS_CTL_OK) {
         return LS_CTL_USAGE;
     }
+    if (arguments->count > 0) {
+        return target == LS_CTL_LOCKSTEP
+                   ? check_move(NULL, arguments->items[0])
+                   : ls_ctl_fail(LS_CTL_USAGE, "A dump can be checked only for Lockstep");
+    }
     if (!ls_migrate_cluster_open(&c)) {
         ls_ctl_cluster_warn(&c);
         return LS_CTL_FAILED;
+    }
+    if (c.count == 1 && c.nodes[0]->provider == LS_CTL_NO_PROVIDER && target == LS_CTL_LOCKSTEP) {
+        return check_move(c.nodes[0], NULL);
     }
     bool back = ls_migrate_to == NULL && c.nodes[0]->provider == LS_CTL_LOCKSTEP;
 
@@ -140,12 +222,19 @@ static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
 
 const struct ls_ctl_command ls_ctl_migrate_check_command = {
     .name = "migrate check",
-    .summary = "Show what a switch between Galera and Lockstep would change",
+    .arguments = "[DUMP]",
+    .max_arguments = 1,
+    .summary = "Check a single server, a dump or a Galera cluster before it moves",
     .description =
-        "Reads every node's settings and the schema, and lists blockers, warnings and what will "
+        "Of a single server or of a dump, it lists all that needs a decision before the data "
+        "moves into a cluster. `DUMP` is a file of SQL, which may be compressed with gzip or zstd, "
+        "or `-` for standard input. It tries the definitions in a temporary `mariadbd` of this "
+        "machine.\n\n"
+        "Of a cluster, it shows what a switch between Galera and Lockstep would change. It "
+        "reads every node's settings and the schema, and lists blockers, warnings and what will "
         "behave differently. Towards Lockstep it times a local sync and a round trip, and says "
         "what commits and causal reads will cost. It also previews the steps of `migrate fence`, "
-        "which comes next. It changes nothing, and exits with 1 on a blocker.",
+        "which comes next.\n\nIt changes nothing, and exits with 1 on a blocker or an error.",
     .options = options,
     .flags = LS_CTL_CONNECTS,
     .run = run,

@@ -3,13 +3,13 @@
 
 #include "gcomm/core/config.h"
 #include "gcomm/options/option_table.h"
-#include "plugin/ctl/cli/option_file.h"
 #include "plugin/ctl/cli/output.h"
 #include "plugin/ctl/cluster/check.h"
 #include "plugin/ctl/cluster/commit_cost.h"
 #include "plugin/ctl/cluster/facts.h"
 #include "plugin/ctl/cluster/jobs.h"
 #include "plugin/ctl/cluster/members.h"
+#include "plugin/ctl/cluster/start_obstacles.h"
 #include "plugin/ctl/cmd/migrate/endpoints.h"
 #include "plugin/ctl/cmd/migrate/plan.h"
 #include "plugin/ctl/host/machine.h"
@@ -21,7 +21,6 @@
 #include "plugin/problems/jobs.h"
 #include "plugin/records/needed_settings.h"
 #include "plugin/records/tested_series.h"
-#include "plugin/sql/init_script.h"
 #include "sst/state/fence.h"
 
 #include <inttypes.h>
@@ -311,22 +310,12 @@ static void check_network(struct report *r, const struct ls_ctl_node *first)
     }
 }
 
-/* Only the option files show the filters, so those of other machines are not seen. */
 static void check_local_writes(struct report *r)
 {
-    const char *filter = r->node->address[0] == '/' ? ls_ctl_server_filter() : NULL;
-    const char *login = ls_ctl_variable(r->node, "init_connect");
+    json_auto_t *obstacles = ls_start_obstacles(r->node);
 
-    if (filter != NULL) {
-        add(r, BLOCKER,
-            "Lockstep does not start with %s, which keeps writes on one node. Remove it from the "
-            "option files of all nodes",
-            filter);
-    }
-    if (ls_init_script_find_write(&(struct ls_sql_text){login, strlen(login), 0}, true).size > 0) {
-        add(r, BLOCKER,
-            "Lockstep does not start with an init_connect that may write, because the server does "
-            "not replicate that. Remove that statement");
+    LS_EACH_JSON (o, obstacles) {
+        add(r, BLOCKER, "%s. %s", ls_ctl_json_get(o, "problem"), ls_ctl_json_get(o, "fix"));
     }
     if (ls_ctl_variable(r->node, "init_file")[0] != '\0') {
         add(r, WARNING,
