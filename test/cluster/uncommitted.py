@@ -94,7 +94,7 @@ check("close() after a query that was prepared", [f"EXECUTE IMMEDIATE '{A}'", "S
 check("close() under LOCK TABLES", ["LOCK TABLES a WRITE", A], quit_, 1, 0)
 check("close() under other settings", ["SET sql_mode = ORACLE, completion_type = CHAIN", A], quit_, 1, 0)
 check("close() without a binary log", ["SET sql_log_bin = 0", A], quit_, 1, 0)
-check("close() after implicit commits", [A, "LOCK TABLES b READ", "UNLOCK TABLES", "CREATE TABLE x# (a INT)", B], quit_, 2, 0)
+check("implicit commits", [A, "LOCK TABLES b READ", "UNLOCK TABLES", "CREATE TABLE x# (a INT)", B], quit_, 2, 0)
 check("an exit without close()", [A], exit_, *with_patches)
 check("an exit under LOCK TABLES", ["LOCK TABLES a WRITE", A], exit_, *with_patches)
 check("a broken connection", [A], break_, *with_patches)
@@ -129,7 +129,8 @@ def race(node, ends):
 
 ROUNDS = 40
 numbers, commits, losses = [], counted("commits"), counted("rollbacks")
-threads = [threading.Thread(target=race, args=(i % 2, [quit_, exit_ if is_patched else quit_] * (ROUNDS // 2))) for i in range(4)]
+ends = [quit_, exit_ if is_patched else quit_] * (ROUNDS // 2)
+threads = [threading.Thread(target=race, args=(i % 2, ends)) for i in range(4)]
 for thread in threads:
     thread.start()
 for thread in threads:

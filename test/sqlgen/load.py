@@ -126,13 +126,19 @@ class Session(threading.Thread):
             if self.load.is_stopped:
                 break
 
+    def connect(self) -> pymysql.Connection:
+        """PyMySQL would follow an init_command with a COMMIT, which some sessions must never send."""
+        connection = self.node.connect(database=DATABASE, init_command=None, client_flag=CLIENT.FOUND_ROWS,
+                                       **self.login)
+        query(connection, self.settings)
+        return connection
+
     def execute(self, outcome):
         step = outcome.step
         target = "" if step.target is None else f" {self.load.sessions[step.target].connection_id}"
         try:
             if not self.connection:
-                self.connection = self.node.connect(database=DATABASE, init_command=self.settings,
-                                                    client_flag=CLIENT.FOUND_ROWS, **self.login)
+                self.connection = self.connect()
                 self.connection_id = self.connection.thread_id()
             with self.connection.cursor() as cursor:
                 outcome.rows = cursor.execute(step.sql + target)

@@ -33,7 +33,8 @@ expect "status names the table and the cure" says 1 "has lost rows.* in t\.[a-z]
 expect "and a client that stays" wait_until 30 says 1 "t.held, by connection [0-9]*\. No other connection sees"
 exec {input}>&-
 wait "$daemon"
-expect "whose rows come when it leaves" eventually eval '[ "$(on 2 "SELECT id FROM held")" = 1 ]'
+has_come() { [ "$(on 2 "SELECT id FROM held")" = 1 ]; }
+expect "whose rows come when it leaves" eventually has_come
 if [ "$(sql 1 "SELECT @@log_bin")" = 1 ]; then
     expect "  and are in its node's binary log" grep -q "(t.held)" <<<"$(sql 1 "SHOW BINLOG EVENTS IN '$(sql 1 "SHOW MASTER STATUS" | cut -f1)'")"
 fi

@@ -77,8 +77,6 @@ typedef void ls_server_error_handler(unsigned code, const char *text, unsigned l
     VAR(LS_FOR_SAFETY, client_service_table, "_ZTV20Wsrep_client_service", const void)             \
     FN(LS_FOR_SAFETY, roll_back_client, "_ZN20Wsrep_client_service11bf_rollbackEv", int,           \
        void *service)                                                                              \
-    FN(LS_FOR_SAFETY, count_received, "thd_increment_bytes_received", void, void *thd,             \
-       size_t size)                                                                                \
     FN(LS_FOR_SAFETY, take_up, "_ZN20Wsrep_client_service13store_globalsEv", void, void *service)  \
     VAR(LS_FOR_SAFETY, create_table, "_ZTV20Sql_cmd_create_table", const void)                     \
     VAR(LS_FOR_TRANSPARENT, event_job, "_ZTV14Event_job_data", const void)                         \
@@ -151,6 +149,8 @@ typedef void ls_server_error_handler(unsigned code, const char *text, unsigned l
     FN(LS_FOR_SAFETY, retries, "wsrep_thd_retry_counter", unsigned, const void *thd)               \
     FN(LS_FOR_SAFETY, isolation, "thd_tx_isolation", int, const void *thd)                         \
     FN(LS_FOR_SAFETY, set_current, "_Z15set_current_thdP3THD", void, void *thd)                    \
+    FN(LS_FOR_SAFETY, count_received, "thd_increment_bytes_received", void, void *thd,             \
+       size_t size)                                                                                \
     FN(LS_FOR_SAFETY, row_count, "_ZN19Item_func_row_count7val_intEv", long long, void *item)      \
     FN(LS_FOR_SAFETY, error_text, "thd_get_error_message", char *, const void *thd)                \
     FN(LS_FOR_SAFETY, raise_error, "my_error", void, unsigned code, unsigned long flags, ...)      \

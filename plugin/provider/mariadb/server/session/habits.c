@@ -21,7 +21,7 @@
  * a plugin runs. */
 static const char commit[] = "BEGIN NOT ATOMIC COMMIT AND NO CHAIN NO RELEASE; END";
 
-constexpr size_t BUCKETS = 256;
+constexpr size_t SESSION_BUCKETS = 256;
 
 /* A session without patches. Only its own thread uses the fields after the id. */
 static struct followed {
@@ -32,13 +32,13 @@ static struct followed {
     /* The SQL service would commit with sql_log_bin off, and no transaction can turn that on. So
      * this client of the service is made before the first one. NULL: there is none. */
     void *logged_client;
-} *buckets[BUCKETS];
+} *buckets[SESSION_BUCKETS];
 static ls_mutex lock = LS_MUTEX_STATIC;
 
 /* The lock is held. */
 static struct followed **place_of(unsigned long connection_id)
 {
-    struct followed **at = &buckets[connection_id % BUCKETS];
+    struct followed **at = &buckets[connection_id % SESSION_BUCKETS];
 
     while (*at != NULL && (*at)->connection_id != connection_id) {
         at = &(*at)->next;
