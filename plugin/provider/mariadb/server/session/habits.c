@@ -79,7 +79,7 @@ static void commit_without_patches(void)
     if (!ls_server_logs_session()) {
         (void)ls_own_session_query_here(commit, NULL, NULL);
     } else if (own()->logged_client != NULL) {
-        (void)ls_own_client_execute(own()->logged_client, commit);
+        (void)ls_service_client_execute(own()->logged_client, commit);
     }
 }
 
@@ -127,7 +127,7 @@ void ls_habit_prepare(void)
 
     if (!f->is_prepared && f->habit == LS_HABIT_NONE) {
         f->is_prepared = true; /* its query comes here too */
-        f->logged_client = ls_own_client_open(true);
+        f->logged_client = ls_service_client_open(true);
     }
 }
 
@@ -140,7 +140,7 @@ void ls_habit_forget(unsigned long connection_id)
     }
     ls_mutex_unlock(&lock);
     if (f != NULL) {
-        ls_own_client_close(f->logged_client);
+        ls_service_client_close(f->logged_client);
         free(f);
     }
 }

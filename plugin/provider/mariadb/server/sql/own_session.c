@@ -182,7 +182,7 @@ unsigned ls_own_session_execute_here(const char *text)
     return error;
 }
 
-void *ls_own_client_open(bool logs)
+void *ls_service_client_open(bool logs)
 {
     void *client = ls_symbols.sql->init(NULL);
 
@@ -194,12 +194,12 @@ void *ls_own_client_open(bool logs)
     return client;
 }
 
-unsigned ls_own_client_execute(void *client, const char *text)
+unsigned ls_service_client_execute(void *client, const char *text)
 {
     return client != NULL ? query_here(client, text) : LS_ER_UNKNOWN_ERROR;
 }
 
-void ls_own_client_close(void *client)
+void ls_service_client_close(void *client)
 {
     if (client != NULL) {
         ls_symbols.sql->close(client);
@@ -208,18 +208,18 @@ void ls_own_client_close(void *client)
 
 unsigned ls_own_session_execute_logged_here(const char *text)
 {
-    void *client = ls_own_client_open(ls_server_logs_session());
-    const unsigned error = ls_own_client_execute(client, text);
+    void *client = ls_service_client_open(ls_server_logs_session());
+    const unsigned error = ls_service_client_execute(client, text);
 
-    ls_own_client_close(client);
+    ls_service_client_close(client);
     return error;
 }
 
 /* The SQL service clears the session's error before any query, so an empty one suffices. */
 void ls_own_session_clear_error(void)
 {
-    void *client = ls_own_client_open(false);
+    void *client = ls_service_client_open(false);
 
-    (void)ls_own_client_execute(client, "DO 0");
-    ls_own_client_close(client);
+    (void)ls_service_client_execute(client, "DO 0");
+    ls_service_client_close(client);
 }

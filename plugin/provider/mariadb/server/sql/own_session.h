@@ -50,9 +50,9 @@ void ls_own_session_clear_error(void);
 /* Opens a client of the service in the same way, which can be kept for later statements of that
  * session. logs: they go to the binary log, which needs a session outside a transaction. Returns
  * NULL if it fails; the next two take that too. */
-void *ls_own_client_open(bool logs);
+void *ls_service_client_open(bool logs);
 /* Returns the server's error number; 0: none. */
-unsigned ls_own_client_execute(void *client, const char *text);
-void ls_own_client_close(void *client);
+unsigned ls_service_client_execute(void *client, const char *text);
+void ls_service_client_close(void *client);
 
 #endif
