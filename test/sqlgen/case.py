@@ -11,6 +11,7 @@ from .conditions import Conditions
 DATABASE = "sqlgen"
 OTHER_DATABASE = "sqlgen_other"  # a case may create it. Only its definitions are compared
 ACCOUNT_PREFIX = "sqlgen_"
+GRANTEE = "written_directly"  # has the rows that the workload `grants` writes to the grant tables
 PASSWORD = "sqlgen-Secret.3"
 BRAKE = "brake"  # a table whose rows the slow node takes long to write
 FIRED = "fired"  # has a row for each run of an event
@@ -49,7 +50,7 @@ class Step:
     family: str = ""
     wait: bool = False  # the next step begins only when this one has ended or is blocked
     # commit, implicit (commits before it runs), may_commit, rollback, savepoint NAME, rollback_to NAME; or leave END,
-    # which ends the session in place of a statement
+    # which ends the session in place of a statement; or at_once, which takes effect by itself in any transaction
     control: str = ""
     tag: int = 0  # what it writes into the column tag; no other step does
     # [table, row number, tag or None or COUNTER] or [table or "", name of an object, whether it exists]

@@ -10,7 +10,7 @@ import pymysql
 from pymysql.constants import CLIENT, SERVER_STATUS
 
 from . import connector, leaving, rounds
-from .case import ACCOUNT_PREFIX, DATABASE, OTHER_DATABASE, PASSWORD, Step
+from .case import ACCOUNT_PREFIX, DATABASE, GRANTEE, OTHER_DATABASE, PASSWORD, Step
 from .hindrances import RECOVERY
 from .node import DISCONNECTED, error_of, query
 
@@ -50,6 +50,16 @@ def clear(nodes, timeout):
                 names = ", ".join(name for name, role in accounts if role == is_role)
                 if names:
                     query(connection, f"DROP {kind} IF EXISTS {names}")
+            clear_grant_tables(connection)
+
+
+def clear_grant_tables(connection: pymysql.Connection) -> None:
+    """Deletes the rows that direct writes have left without an account. It works on a node without patches too."""
+    where = f"WHERE User = '{GRANTEE}' OR User LIKE '{ACCOUNT_PREFIX}%'"
+    for table in ("mysql.db", "mysql.global_priv"):
+        if query(connection, f"SELECT 1 FROM {table} {where}"):
+            for sql in ("SET wsrep_on = OFF, sql_log_bin = 0", f"DELETE FROM {table} {where}", "FLUSH PRIVILEGES"):
+                query(connection, sql)
 
 
 def set_up(nodes, case, timeout):

@@ -17,7 +17,7 @@ def fate_of_failed(outcome):
         return NO
     if not outcome.has_ended or outcome.error in DISCONNECTED:
         return MAYBE
-    if outcome.step.control == "implicit":
+    if outcome.step.control in ("implicit", "at_once"):
         is_ordered = outcome.error == FAILED_IN_COMMIT and "already replicated" in outcome.message
         return MAYBE if outcome.error in INTERRUPTED or is_ordered else NO
     return MAYBE if outcome.error == FAILED_IN_COMMIT else NO
@@ -71,6 +71,9 @@ def fates(outcomes, complaints):
                 # An error does not say whether it came before or after an implicit commit.
                 yield from settle({"implicit": MAYBE, "may_commit": MAYBE, "commit": fate}.get(control, NO))
             yield outcome, fate
+            continue
+        if control == "at_once":
+            yield outcome, YES
             continue
         if control in ("commit", "implicit"):
             yield from settle(YES)

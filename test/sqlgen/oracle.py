@@ -29,7 +29,8 @@ IDLE = re.compile(r"^(wsrep \w+ idle|wsrep applier committed|After apply log eve
 AT_WORK = re.compile(r"dispatch_command|wsrep::transaction::|Wsrep_\w+_service::")
 TRUE_REFUSAL = re.compile(r"sorts no system-versioned table")
 UNPATCHED_REFUSAL = re.compile(r"UNLOCK TABLES first|Use SET SESSION in place of SET STATEMENT|Add LOCK=SHARED|"
-                               r"without patches cannot sort|Add AUTO_INCREMENT=N|Create the table first, and fill it")
+                               r"without patches cannot sort|Add AUTO_INCREMENT=N|Create the table first, and fill it|"
+                               r"Only a node with patches")
 UNPURGED = "SHOW GLOBAL STATUS LIKE 'Innodb_history_list_length'"
 HANDLER_FRAMES = re.compile(r"my_print_stacktrace|handle_fatal_signal|libc\.so|libstdc")
 
@@ -83,7 +84,7 @@ def false_refusals(history):
     may_refuse_more = os.environ.get("PATCHES") == "no" or os.environ.get("UNPATCHED_NODES")
     for outcomes in history:
         for outcome in outcomes:
-            is_refused = outcome.error == 1180 and outcome.message.startswith("Refused")
+            is_refused = outcome.error == 1180 and outcome.message.startswith(("Refused", "Table 'mysql."))
             if is_refused and may_refuse_more and UNPATCHED_REFUSAL.search(outcome.message):
                 continue
             if outcome.step.portable and is_refused and not TRUE_REFUSAL.search(outcome.message):

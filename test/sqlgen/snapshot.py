@@ -4,7 +4,7 @@ from collections import defaultdict
 
 import pymysql
 
-from .case import ACCOUNT_PREFIX, COMPARED, DATABASE, OTHER_DATABASE
+from .case import ACCOUNT_PREFIX, COMPARED, DATABASE, GRANTEE, OTHER_DATABASE
 from .node import error_of, query
 
 PROGRAMS = f"""
@@ -41,6 +41,7 @@ class Snapshot:
             for kind, name, table, text in query(connection, sql):
                 self.definitions[kind, name] = [table, text]
         self.read_accounts(connection)
+        self.read_grant_tables(connection)
 
     def has(self, table, name):
         """Whether there is such an object, or such a column or index in that table."""
@@ -84,6 +85,14 @@ class Snapshot:
         if is_versioned:
             rows = query(connection, f"{select}, row_start, row_end FROM {quoted(name)} FOR SYSTEM_TIME ALL")
             self.rows["history", name] = [repr(dict(zip(columns + ["row_start", "row_end"], row))) for row in rows]
+
+    def read_grant_tables(self, connection: pymysql.Connection) -> None:
+        for table, marks in (("mysql.db", "Db, Host, 0"),
+                             ("mysql.global_priv", "Host, JSON_VALUE(Priv, '$.tag'), JSON_VALUE(Priv, '$.v')")):
+            rows = query(connection, f"SELECT {marks}, t.* FROM {table} t WHERE User = '{GRANTEE}'")
+            if rows:
+                self.marks[table] = [tuple(int(value or 0) for value in row[:3]) for row in rows]
+                self.rows["table", table] = [repr(row[3:]) for row in rows]
 
     def read_accounts(self, connection):
         like = f"LIKE '{ACCOUNT_PREFIX}%'"
