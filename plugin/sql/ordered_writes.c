@@ -62,7 +62,8 @@ static const char *find_in_calls(const struct ls_statement *st)
             continue;
         }
         const struct ls_sql_function f = ls_sql_call_at(&s);
-        if ((f.traits & LS_FN_IMPLEMENTATION) != 0) {
+        /* With a salt, ENCRYPT() gives a hash that other programs must compute alike. */
+        if ((f.traits & LS_FN_IMPLEMENTATION) != 0 && strcmp(f.name, "ENCRYPT") != 0) {
             return f.name;
         }
         if (s.qualified || !ls_sql_is_known_function(&s)) {

@@ -30,8 +30,8 @@ for writes in "INSERT INTO own SELECT f() FROM twice LIMIT 1" "UPDATE own, twice
     "INSERT INTO own SELECT f() AS calls FROM twice LIMIT 1"; do
     expect "  but $writes writes more" is_refused 1 "$hide; $writes" "ordinary table"
 done
-expect "  and so does NEXTVAL, whose value differs on each node" is_refused 1 "$hide; INSERT INTO own SELECT NEXTVAL(s)" "Write its value"
-expect "  which the advice avoids" run 1 "$hide; INSERT INTO own SELECT $(run 1 "SELECT NEXTVAL(s)")"
+expect "  and so does NEXTVAL, whose value differs on each node" is_refused 1 "$hide; INSERT INTO own SELECT NEXTVAL(s)" "ordinary table"
+expect "  unlike its value" run 1 "$hide; INSERT INTO own SELECT $(run 1 "SELECT NEXTVAL(s)")"
 everywhere "  and has changed no node" 0 "SELECT COUNT(*) FROM calls"
 
 must run 1 "PREPARE adds FROM 'INSERT INTO own VALUES (1)'; PREPARE unused FROM 'INSERT INTO own VALUES (100)'; EXECUTE adds;
@@ -41,9 +41,8 @@ everywhere "PREPARE of such DML executes it on no node" 12 "SELECT SUM(id) FROM 
 zones=$LS_WORK/zones
 must mkdir "$zones"
 must cp /usr/share/zoneinfo/Europe/Berlin "$zones"
-expect "time zones would reach one node only" is_refused 1 "USE mysql; $(mariadb-tzinfo-to-sql "$zones") DO 1" "skip-write-binlog, on each node"
-for node in 1 2 3; do must current $node "USE mysql; $(mariadb-tzinfo-to-sql --skip-write-binlog "$zones") DO 1"; done
-everywhere "  and the advice loads them on all" 13 "SELECT HOUR(CONVERT_TZ('2020-01-01 12:00', '+00:00', 'Berlin'))"
+expect "the script for time zones, with its user variables, runs on one node" run 1 "USE mysql; $(mariadb-tzinfo-to-sql "$zones") DO 1"
+everywhere "  and loads them on all" 13 "SELECT HOUR(CONVERT_TZ('2020-01-01 12:00', '+00:00', 'Berlin'))"
 for node in 1 2 3; do must sql $node "SET GLOBAL wsrep_mode = ''"; done
 
 for ignored in "0 7 7" "7 0 0" "7 7 0" "7 7 7"; do

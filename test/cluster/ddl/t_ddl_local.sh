@@ -98,8 +98,7 @@ expect "so does a sequence" is_refused 1 "CREATE TEMPORARY SEQUENCE s1 INCREMENT
 expect "an event's schedule from a variable" is_refused 1 "SET @at = '2037-01-01'; CREATE EVENT e ON SCHEDULE AT @at DO DO 1" "its value"
 expect "  or a parameter" is_refused 1 "EXECUTE IMMEDIATE 'CREATE EVENT e ON SCHEDULE EVERY ? DAY DO DO 1' USING 3" "its value"
 for node in 1 2 3; do must sql $node "SET GLOBAL wsrep_mode = REPLICATE_MYISAM"; done
-expect "a variable in replicated MyISAM DML" is_refused 1 "SET @id = 1; INSERT INTO free VALUES (@id)" "its value"
-expect "  a parameter" is_refused 1 "EXECUTE IMMEDIATE 'INSERT INTO free VALUES (?)' USING 3" "its value"
+expect "a system variable in replicated MyISAM DML" is_refused 1 "INSERT INTO free VALUES (@@port)" "Write the values"
 expect "  a temporary table" is_refused 1 "$hide; INSERT INTO free SELECT 1 FROM copied" "ordinary table"
 must run 1 "INSERT INTO free VALUES (1)"
 expect "  sql_safe_updates" refused 1175 1 "SET sql_safe_updates = 1; DELETE FROM t.free"

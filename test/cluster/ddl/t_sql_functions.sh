@@ -21,14 +21,13 @@ expect_same "the server has each that has traits, unless it is too old" "lacks:"
 must run 1 "CREATE TABLE a (id INT PRIMARY KEY, sysdate INT, charset TEXT); INSERT INTO a VALUES (1, 2, ''), (3, 4, '');
     CREATE TABLE user (a TEXT) ENGINE=MyISAM; CREATE SEQUENCE s INCREMENT BY 0"
 for call in "ENCRYPT('a')" "NEXTVAL(s)" "LOAD_FILE('none')" CURRENT_USER; do
-    expect "DML with $call is refused" is_refused 1 "INSERT INTO user VALUES ($call)" "other values"
+    expect "DML with $call is refused" is_refused 1 "INSERT INTO user VALUES ($call)" "another result"
 done
 if [ "$(run 1 "SELECT @@log_bin")" = 0 ]; then # with it, the server writes the values into the text
-    for statement in "INSERT INTO user VALUES (:1)" "ALTER TABLE a ADD p INT DEFAULT :p"; do
-        expect "ORACLE's parameter in $statement is refused" \
-            is_refused 1 "SET sql_mode = ORACLE; EXECUTE IMMEDIATE '$statement' USING 7" parameter
-    done
+    expect "ORACLE's parameter in DDL is refused" \
+        is_refused 1 "SET sql_mode = ORACLE; EXECUTE IMMEDIATE 'ALTER TABLE a ADD p INT DEFAULT :p' USING 7" parameter
 fi
+expect "  and in DML it is sent" run 1 "SET sql_mode = ORACLE; EXECUTE IMMEDIATE 'INSERT INTO user VALUES (:1)' USING 7"
 expect "a table called user is no call" run 1 "REPLACE user (a) VALUES (ENCRYPT('a', 'salt'))"
 expect "nor is a column called sysdate" run 1 "ALTER TABLE a ADD b INT DEFAULT (sysdate)"
 expect "but ORACLE's SYSDATE is" is_refused 1 "SET sql_mode = ORACLE; ALTER TABLE a ADD c DATE DEFAULT SYSDATE" SYSDATE

@@ -188,7 +188,7 @@ bool ls_examine_may_fail_late(const struct ls_ddl_request *r)
 {
     const struct ls_public_session *s = ls_public_session();
 
-    return r->passwords.found.count > 0 || r->write.is_examined ||
+    return r->passwords.found.count > 0 || r->write.is_repeatable ||
            (s != NULL &&
             (!s->was_queried || s->has_time_limit ||
              (s->command != LS_COMMAND_ALTER_TABLE && s->command != LS_COMMAND_MAINTAIN)));
