@@ -80,6 +80,7 @@ static const char *const code_names[LS_PROBLEM_CODES] = {
     [LS_PROBLEM_TRANSPARENT_LIMITED] = "transparent-limited",
     [LS_PROBLEM_SST] = "sst",
     [LS_PROBLEM_TOKEN] = "token",
+    [LS_PROBLEM_ACCOUNTS] = "accounts",
 };
 
 const char *ls_problem_code_name(enum ls_problem_code code)

@@ -86,6 +86,7 @@ enum ls_problem_code {
     LS_PROBLEM_SST,
     LS_PROBLEM_TOKEN,
     LS_PROBLEM_UNCOMMITTED,
+    LS_PROBLEM_ACCOUNTS,
     LS_PROBLEM_CODES
 };
 

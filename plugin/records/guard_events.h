@@ -53,4 +53,13 @@ typedef void (*lockstep_guard_text_fn)(enum lockstep_text_event event, const cha
 __attribute__((visibility("default"))) void lockstep_guard_text_v1(enum lockstep_text_event event,
                                                                    const char *text, size_t len);
 
+#define LOCKSTEP_GUARD_QUERY_SYMBOL "lockstep_guard_query_v1"
+
+/* Gets each query first, also on a node that needs no other event, and may overwrite its text. `db`
+ * is the session's default database, or "". */
+typedef void (*lockstep_guard_query_fn)(const char *db, char *text, size_t len);
+
+__attribute__((visibility("default"))) void lockstep_guard_query_v1(const char *db, char *text,
+                                                                    size_t len);
+
 #endif

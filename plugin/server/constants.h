@@ -65,6 +65,7 @@
 #define LS_REAL_RESULT 1
 #define LS_INT_RESULT 2
 #define LS_DECIMAL_RESULT 4
+#define LS_SQLCOM_BACKUP_LOCK 160
 #define LS_TL_WRITE_ALLOW_WRITE 7 /* the first thr_lock_type that writes */
 #define LS_SQLCOM_SHOW_STATUS 16
 #define LS_WSREP_SYNC_WAIT_BEFORE_READ 1

@@ -14,6 +14,7 @@
 
 static const struct lockstep_guard *provider;
 static lockstep_guard_text_fn explain;
+static lockstep_guard_query_fn filter;
 
 static void pass_table(const struct mysql_event_table *e)
 {
@@ -79,9 +80,22 @@ static void pass_connection(const struct mysql_event_connection *e)
     }
 }
 
+/* The text is the connection's own copy, which the server parses next. */
+static void filter_query(const struct mysql_event_general *e)
+{
+    if (e->event_subclass == MYSQL_AUDIT_GENERAL_LOG && e->general_query != NULL &&
+        e->general_command != NULL && strcmp(e->general_command, "Query") == 0) {
+        filter(e->database.str != NULL ? e->database.str : "", (char *)e->general_query,
+               e->general_query_length);
+    }
+}
+
 /* A connection passes each of its events to all the audit plugins that it uses. */
 static void notify(MYSQL_THD thd, unsigned class, const void *event)
 {
+    if (filter != NULL && thd != NULL && class == MYSQL_AUDIT_GENERAL_CLASS) {
+        filter_query(event);
+    }
     if (provider == NULL || thd == NULL) {
         return;
     }
@@ -101,8 +115,11 @@ int guard_start(void *unused)
 {
     (void)unused;
     explain = status_find_guard_text();
+    filter = status_find_guard_query();
     provider = status_begin_guard();
-    guard_info.class_mask[0] = provider != NULL ? EVENTS : NO_EVENTS;
+    guard_info.class_mask[0] = provider != NULL ? EVENTS
+                               : filter != NULL ? MYSQL_AUDIT_GENERAL_CLASSMASK
+                                                : NO_EVENTS;
     return 0;
 }
 

@@ -1,5 +1,5 @@
-/* The audit plugin lockstep_guard, which passes a few of the server's events to a provider that
- * runs without patches. With any other provider the server sends it none. */
+/* The audit plugin lockstep_guard. It passes each query to Lockstep's provider, and a few further
+ * events if that runs without patches. With any other provider the server sends it none. */
 #ifndef LS_STATUS_GUARD_H
 #define LS_STATUS_GUARD_H
 

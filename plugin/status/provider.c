@@ -194,3 +194,11 @@ lockstep_guard_text_fn status_find_guard_text(void)
     (void)ask(LOCKSTEP_GUARD_TEXT_SYMBOL, keep_function, (void *)&fn);
     return fn;
 }
+
+lockstep_guard_query_fn status_find_guard_query(void)
+{
+    lockstep_guard_query_fn fn = NULL;
+
+    (void)ask(LOCKSTEP_GUARD_QUERY_SYMBOL, keep_function, (void *)&fn);
+    return fn;
+}

@@ -21,7 +21,8 @@ int status_announce_health_port(unsigned port);
 int status_note_proxy_check(const char *addresses);
 /* As lockstep_guard_fn; NULL also while no provider of ours is loaded. */
 const struct lockstep_guard *status_begin_guard(void);
-/* NULL: the provider is of a release without it. */
+/* NULL: the provider is of a release without that function. */
 lockstep_guard_text_fn status_find_guard_text(void);
+lockstep_guard_query_fn status_find_guard_query(void);
 
 #endif

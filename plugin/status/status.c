@@ -248,7 +248,7 @@ maria_declare_plugin(lockstep_status){
         &guard_info,
         "lockstep_guard",
         "Lockstep project",
-        "Lets Lockstep without patches refuse writes that would stay on one node",
+        "Lets Lockstep load dumps, and without patches refuse unsafe writes",
         PLUGIN_LICENSE_GPL,
         guard_start,
         guard_stop,

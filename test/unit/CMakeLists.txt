@@ -156,6 +156,7 @@ ls_test(test_traceless SOURCES sql/test_traceless.c LINK ls_provider PkgConfig::
 ls_test(test_client_script SOURCES sql/test_client_script.c LINK ls_sql PkgConfig::CMOCKA)
 ls_test(test_engines SOURCES sql/test_engines.c LINK ls_sql PkgConfig::CMOCKA)
 ls_test(test_ordered_writes SOURCES sql/test_ordered_writes.c LINK ls_sql PkgConfig::CMOCKA)
+ls_test(test_dump_statements SOURCES sql/test_dump_statements.c LINK ls_sql PkgConfig::CMOCKA)
 ls_test(test_local_writes SOURCES sql/test_local_writes.c LINK ls_sql PkgConfig::CMOCKA)
 ls_test(test_event_rule SOURCES provider/test_event_rule.c LINK ls_provider PkgConfig::CMOCKA)
 ls_test(test_clauses SOURCES sql/test_clauses.c LINK ls_provider PkgConfig::CMOCKA)

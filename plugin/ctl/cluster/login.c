@@ -567,7 +567,11 @@ static const char *advise(const struct ls_ctl_node *n)
         return "";
     }
     if (ls_ctl_is_local(n)) {
-        return ". Check --user and --password";
+        return L.accounts != LS_CTL_OWN_ONLY && ls_ctl_admin_find(&(struct ls_ctl_admin){})
+                   ? ". The server refuses the admin login too. If a dump has replaced the "
+                     "accounts, run 'lockstepctl admin-login --user root --password' with root's "
+                     "password from that dump"
+                   : ". Check --user and --password";
     }
     return ". Give an account that may log in over TCP, with --user and --password, or run "
            "'lockstepctl admin-login' once as root on a node";

@@ -5,6 +5,7 @@
 #include "plugin/ctl/cluster/facts.h"
 #include "plugin/ctl/cluster/login.h"
 #include "plugin/ctl/cluster/wait.h"
+#include "plugin/ctl/host/needed_accounts.h"
 #include "wsrep/base/text.h"
 #include "wsrep/os/address.h"
 
@@ -190,7 +191,8 @@ static enum ls_ctl_exit create(struct ls_ctl_node *n)
         strcmp(filed.password, admin.password) == 0) {
         file = LS_CTL_ADMIN_FILE;
     }
-    rc = ls_ctl_admin_create(n, &request, &admin, &err);
+    rc = ls_needed_accounts_restore(n, &err);
+    rc = rc != LS_OK ? rc : ls_ctl_admin_create(n, &request, &admin, &err);
     if (rc == LS_OK && !admin.verify_by_ca && ls_ctl_admin_has_node_certificate(n) &&
         all_have_node_certificates()) {
         rc = ls_ctl_admin_create(
@@ -253,6 +255,8 @@ const struct ls_ctl_command ls_ctl_admin_login_command = {
         "Synced node of a Lockstep or Galera cluster. It can be repeated, and asks only if "
         "`--from` "
         "leaves a node out.\n\n"
+        "After a dump has replaced the accounts, it restores this one and the one for SST, "
+        "`mysql@localhost`. It then runs `FLUSH PRIVILEGES` first.\n\n"
         "It exits with 1 if a node is missing, or does not accept the new login.",
     .options = options,
     .flags = LS_CTL_CONNECTS | LS_CTL_CHANGES,

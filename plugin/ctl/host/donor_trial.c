@@ -309,17 +309,35 @@ static char *describe(struct ls_ctl_node *n, const json_t *login)
     return account != NULL ? ls_ctl_format("%s %s", account, options != NULL ? options : "") : NULL;
 }
 
+static bool uses_mariabackup(const struct ls_ctl_node *n)
+{
+    const char *method = ls_ctl_variable(n, "wsrep_sst_method");
+
+    return (strcmp(method, "mariabackup") == 0 || strcmp(method, "mariadb-backup") == 0) &&
+           ls_ctl_is_configured(n);
+}
+
+bool ls_donor_logs_in_by_socket(const struct ls_ctl_node *n)
+{
+    struct trial t = {.local = n};
+
+    if (uses_mariabackup(n)) {
+        (void)ls_user_call_as_owner(n->address, read_login, &t);
+    }
+    json_auto_t *login = t.login;
+    return login != NULL && ls_ctl_json_is(login, "user", "mysql") &&
+           option(login, "password")[0] == '\0';
+}
+
 char *ls_donor_trial(struct ls_ctl_node *n, bool is_service)
 {
     static char *tried, *cause;
     static int64_t due_us;
-    const char *method = ls_ctl_variable(n, "wsrep_sst_method");
     const bool may_block =
         ls_ctl_json_number(n->variables, "max_password_errors", 0) < UNLIMITED_PASSWORD_ERRORS;
     struct trial t = {.local = n};
 
-    if ((strcmp(method, "mariabackup") != 0 && strcmp(method, "mariadb-backup") != 0) ||
-        !ls_ctl_is_configured(n)) {
+    if (!uses_mariabackup(n)) {
         return NULL;
     }
     char *of_program = try_program(n);

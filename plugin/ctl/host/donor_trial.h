@@ -14,4 +14,7 @@
  * thread. */
 char *ls_donor_trial(struct ls_ctl_node *n, bool is_service);
 
+/* Whether a donor logs in as `init` sets it up: as mysql, without a password. */
+bool ls_donor_logs_in_by_socket(const struct ls_ctl_node *n);
+
 #endif

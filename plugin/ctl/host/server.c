@@ -174,22 +174,6 @@ static enum ls_rc verify_place(const struct ls_ctl_node *n, struct ls_error *err
     return LS_OK;
 }
 
-enum ls_rc ls_local_server_add_sst_account(struct ls_ctl_node *n, struct ls_error *err)
-{
-    LS_AUTO char *count =
-        ls_ctl_value(n, "SELECT COUNT(*) FROM information_schema.USER_PRIVILEGES WHERE "
-                        "GRANTEE = \"'mysql'@'localhost'\" AND PRIVILEGE_TYPE = 'RELOAD'");
-    bool ok = count != NULL &&
-              (strcmp(count, "0") != 0 ||
-               (ls_ctl_exec(n, "CREATE USER IF NOT EXISTS mysql@localhost IDENTIFIED VIA "
-                               "unix_socket") &&
-                ls_ctl_exec(n, "GRANT RELOAD, PROCESS, LOCK TABLES, BINLOG MONITOR ON *.* TO "
-                               "mysql@localhost")));
-
-    return ok ? LS_OK
-              : ls_error_set(err, LS_E_IO, "Cannot create the account for SST: %.400s", n->error);
-}
-
 enum ls_rc ls_local_server_verify(const struct ls_ctl_node *n, const struct ls_setup_member *m,
                                   struct ls_error *err)
 {

@@ -26,8 +26,6 @@ enum ls_rc ls_local_server_configure(const struct ls_setup_ca *ca, const struct 
                                      const char *settings,
                                      enum ls_rc (*stopped)(struct ls_error *err),
                                      struct ls_error *err);
-/* Data directories from before MariaDB 10.4 lack the account with which a donor makes its copy. */
-enum ls_rc ls_local_server_add_sst_account(struct ls_ctl_node *n, struct ls_error *err);
 /* The running node has what was asked for. */
 enum ls_rc ls_local_server_verify(const struct ls_ctl_node *n, const struct ls_setup_member *m,
                                   struct ls_error *err);

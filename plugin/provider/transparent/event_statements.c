@@ -18,8 +18,17 @@
 
 static ls_mutex mutex = LS_MUTEX_STATIC;
 static thread_local bool holds_mutex;
-static _Atomic uint64_t changes;
+static _Atomic uint64_t changes, loads;
 static _Atomic int64_t disabled_seqno, disabled_us;
+
+/* Another schema's table of that name only costs a round of the aligner. */
+static bool loads_events(const struct ls_statement *st)
+{
+    const struct ls_lexer table = ls_lexer_bare(&st->object.name);
+
+    return (st->verb == LS_VERB_INSERT || st->verb == LS_VERB_REPLACE) &&
+           ls_lexer_is(&table, "event");
+}
 
 void ls_event_mutex_begin_statement(int64_t seqno, const void *events, size_t size)
 {
@@ -31,9 +40,11 @@ void ls_event_mutex_begin_statement(int64_t seqno, const void *events, size_t si
     }
     const struct ls_statement st = ls_statement_parse(&query.text);
     const struct ls_logged_sql words = {query.text.at, query.text.len, ""};
-    if (!holds_mutex && (st.target == LS_ON_EVENT || ls_words_has(&words, LS_EVENT_TABLE))) {
+    if (!holds_mutex &&
+        (st.target == LS_ON_EVENT || loads_events(&st) || ls_words_has(&words, LS_EVENT_TABLE))) {
         ls_mutex_lock(&mutex);
         holds_mutex = true;
+        atomic_fetch_add(&loads, loads_events(&st));
     }
     if (ls_event_clauses_read(&st, &clauses) && clauses.status > LS_EVENT_ENABLED) {
         atomic_store(&disabled_us, ls_clock_us());
@@ -53,8 +64,8 @@ void ls_event_mutex_end_statement(void)
 
 struct ls_event_news ls_event_read_news(void)
 {
-    return (struct ls_event_news){atomic_load(&changes), atomic_load(&disabled_seqno),
-                                  atomic_load(&disabled_us)};
+    return (struct ls_event_news){atomic_load(&changes), atomic_load(&loads),
+                                  atomic_load(&disabled_seqno), atomic_load(&disabled_us)};
 }
 
 void ls_event_mutex_lock(void)

@@ -23,6 +23,7 @@ void ls_event_mutex_end_statement(void);
 
 struct ls_event_news {
     uint64_t changes;       /* counts the statements on events, and on their table */
+    uint64_t loads;         /* counts those that insert rows into mysql.event, as a dump's do */
     int64_t disabled_seqno; /* the last one that has disabled an event; 0: none */
     int64_t disabled_us;
 };

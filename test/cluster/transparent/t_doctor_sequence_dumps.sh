@@ -18,14 +18,14 @@ expect "without a sequence there is no finding" no_finding sequence-dumps
 must sql 1 "CREATE DATABASE shop; USE shop; CREATE SEQUENCE s INCREMENT BY 0; CREATE TABLE item (id BIGINT PRIMARY KEY DEFAULT NEXTVAL(s))"
 must draws 1 shop >/dev/null
 expect "a default dump fails" grep -q 1235 <<<"$(dump 2>&1)"
-advised sequence-dumps "The database shop has a sequence" '`--single-transaction --skip-add-locks`'
+advised sequence-dumps "The database shop has a sequence" '`--single-transaction`'
 expect "as a warning" finding sequence-dumps warning "" "fails there with error 1235"
-expect "the options work" dump --single-transaction --skip-add-locks
+expect "the options work" dump --single-transaction
 expect "and the dump loads" loads copy
 expect_same "with its rows, and ids that go on" 4 "$(draws 1 copy)"
 
-advised sequence-dumps "" '`single-transaction` and `skip-add-locks` into the group `[mariadb-dump]`'
-printf '%s\n' "[mariadb-dump]" single-transaction skip-add-locks >>"$(node_dir 1)/my.cnf"
+advised sequence-dumps "" '`single-transaction` into the group `[mariadb-dump]`'
+printf '%s\n' "[mariadb-dump]" single-transaction >>"$(node_dir 1)/my.cnf"
 cured
 must draws 1 shop >/dev/null
 expect "with the option file, a plain dump works" dump

@@ -1,8 +1,6 @@
 # A default mariadb-dump of a database with a sequence works and loads again, also if a column's default draws from it.
-# With such a default MariaDB 11.8 refuses the load, and doctor's advice helps.
 # The session replicates its writes after such a lock, however that has ended.
-# shellcheck shell=bash disable=SC2016 # backticks are doctor's
-# shellcheck source=test/cluster/doctor.sh
+# shellcheck shell=bash source=test/cluster/doctor.sh
 . "$(dirname "$0")/doctor.sh"
 [ "${PATCHES:-}" != no ] || test_skip "a node without patches refuses the lock"
 test_begin
@@ -10,7 +8,7 @@ must with_plugin
 must cluster_start 2
 must sql 1 "CREATE DATABASE shop; USE shop; CREATE SEQUENCE s; CREATE TABLE item (id BIGINT PRIMARY KEY DEFAULT NEXTVAL(s));
     CREATE TABLE part (id BIGINT PRIMARY KEY DEFAULT NEXTVAL(s), item BIGINT REFERENCES item (id)); CREATE VIEW v AS SELECT id FROM item;
-    CREATE TABLE split (id BIGINT PRIMARY KEY) PARTITION BY HASH (id) PARTITIONS 2; CREATE TABLE note (id SERIAL);
+    CREATE TABLE split (id BIGINT PRIMARY KEY DEFAULT NEXTVAL(s)) PARTITION BY HASH (id) PARTITIONS 2; CREATE TABLE note (id SERIAL);
     CREATE TRIGGER noted AFTER INSERT ON item FOR EACH ROW INSERT INTO note VALUES ()"
 draw() { sql "$1" "USE shop; $(printf 'INSERT INTO %s () VALUES ();' item part) INSERT INTO split VALUES (NEXTVAL(s))"; }
 ids() { sql "$1" "USE shop; SELECT COUNT(DISTINCT id) FROM (SELECT id FROM item UNION ALL SELECT id FROM part UNION ALL SELECT id FROM split) a"; }
@@ -18,23 +16,10 @@ dump() { in_space "$1" mariadb-dump --defaults-file="$(node_dir "$1")/my.cnf" --
 must draw 2
 must draw 1
 
-consult() { examine_files 1; }
-if [[ $(sql 1 "SELECT VERSION()") = 10.* ]]; then
-    locked_insert=OK
-    must consult
-    expect "doctor has no warning of dumps" no_finding sequence-dumps
-else
-    locked_insert="ERROR 1100"
-    before=$(ids 1)
-    expect "a default dump works" dump 1
-    expect "but does not load" grep -q "ERROR 1100" <<<"$(client 1 shop <"$LS_WORK/shop.sql" 2>&1)"
-    advised sequence-dumps "The database shop has a column whose default" 'without its lines that begin with `LOCK TABLES`'
-    expect "it loads without them" client 1 shop < <(sed '/^LOCK TABLES/d' "$LS_WORK/shop.sql")
-    expect_same "with all rows" "$before" "$(ids 2)"
-    advised sequence-dumps "error 1100" '`skip-add-locks` into the group `[mariadb-dump]`'
-    for i in 1 2; do printf '%s\n' "[mariadb-dump]" skip-add-locks >>"$(node_dir $i)/my.cnf"; done
-    cured
-fi
+must examine_files 1
+expect "doctor has no warning of dumps" no_finding sequence-dumps
+locked_insert="ERROR 1100" # outside a dump
+[[ $(sql 1 "SELECT VERSION()") != 10.* ]] || locked_insert=OK
 
 for node in 1 2; do
     before=$(ids $node)

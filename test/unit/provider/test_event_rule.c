@@ -116,6 +116,17 @@ static void only_a_node_that_knows_the_status_shares_it(void **state)
     assert_step(&e, &off, LS_EVENT_SLAVESIDE_DISABLED, NOW);
 }
 
+static void an_enabled_row_from_a_dump_is_queued(void **state)
+{
+    const struct ls_event_node loaded = {.now = NOW, .is_transparent = true, .has_loaded = true};
+    struct ls_event_facts e = overdue(1);
+
+    assert_step(&e, &other, LS_EVENT_STATUS_NONE, 0);
+    assert_step(&e, &loaded, LS_EVENT_ENABLED, NOW);
+    e.local = e.shared = LS_EVENT_DISABLED;
+    assert_step(&e, &loaded, LS_EVENT_STATUS_NONE, 0);
+}
+
 static void sharing_repeats_nothing(void **state)
 {
     struct ls_event_facts e = {.due = NOW - 10};
@@ -162,6 +173,7 @@ int main(void)
         cmocka_unit_test(a_one_time_event_runs_however_late),
         cmocka_unit_test(an_applied_statement_is_undone),
         cmocka_unit_test(only_a_node_that_knows_the_status_shares_it),
+        cmocka_unit_test(an_enabled_row_from_a_dump_is_queued),
         cmocka_unit_test(sharing_repeats_nothing),
         cmocka_unit_test(clauses),
     };

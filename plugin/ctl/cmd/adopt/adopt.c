@@ -13,6 +13,7 @@
 #include "plugin/ctl/cluster/wait.h"
 #include "plugin/ctl/cmd/adopt/arbitrator.h"
 #include "plugin/ctl/host/machine.h"
+#include "plugin/ctl/host/needed_accounts.h"
 #include "plugin/ctl/host/node_options.h"
 #include "plugin/ctl/host/option_edits.h"
 #include "plugin/ctl/host/option_effect.h"
@@ -383,7 +384,7 @@ static enum ls_rc create_accounts(struct adoption *a, struct ls_error *err)
         ls_ctl_admin_read_datadir(ls_ctl_variable(n, "datadir"), &admin, err) != LS_OK) {
         rc = ls_ctl_admin_create(n, NULL, &admin, err);
     }
-    rc = rc != LS_OK ? rc : ls_local_server_add_sst_account(n, err);
+    rc = rc != LS_OK ? rc : ls_needed_accounts_add_donor(n, err);
     n->timeout_us = timeout_us;
     return rc;
 }

@@ -16,6 +16,7 @@
 #include "plugin/ctl/host/causal_reads.h"
 #include "plugin/ctl/host/former_cluster.h"
 #include "plugin/ctl/host/machine.h"
+#include "plugin/ctl/host/needed_accounts.h"
 #include "plugin/ctl/host/node_files.h"
 #include "plugin/ctl/host/node_options.h"
 #include "plugin/ctl/host/option_effect.h"
@@ -302,7 +303,7 @@ static enum ls_ctl_exit finish(struct ls_ctl_node *n, const struct ls_setup_memb
     rc = rc != LS_OK ? rc : choose_other_engines(n, &err);
     const bool is_refused = rc == LS_OK && make_transparent(n, &refusal) != LS_OK;
     rc = rc != LS_OK ? rc : ls_setup_causal_reads_settle(n, &err);
-    rc = rc != LS_OK ? rc : ls_local_server_add_sst_account(n, &err);
+    rc = rc != LS_OK ? rc : ls_needed_accounts_add_donor(n, &err);
     rc = rc != LS_OK ? rc : ls_ctl_admin_create(n, NULL, &admin, &err);
     rc = rc != LS_OK ? rc : ls_setup_settings_end_bootstrap(&err);
     if (rc != LS_OK) {

@@ -10,6 +10,7 @@
 #include "plugin/ctl/cluster/reports.h"
 #include "plugin/ctl/cluster/scheduled_events.h"
 #include "plugin/ctl/host/donor_trial.h"
+#include "plugin/ctl/host/needed_accounts.h"
 #include "plugin/problems/jobs.h"
 #include "plugin/problems/members.h"
 #include "plugin/problems/missing.h"
@@ -150,6 +151,7 @@ static json_t *find_problems(const struct ls_ctl_cluster *c, const struct ls_ctl
     json_object_del(json_object_get(jobs, LS_JOB_SCRUB_BEAT), LS_SCRUB_FINDINGS);
     ls_problems_of_jobs(&p, jobs);
     if (c->count > 0) {
+        ls_needed_accounts_add_problems(&p, c->nodes[0]);
         try_as_donor(&p, c->nodes[0], json_object_get(jobs, LS_JOB_TRIALS));
     }
     return ls_problems_finish(&p);

@@ -38,7 +38,6 @@ enum unsafety {
 
 /* ---- the server's own tables ---- */
 
-/* Their rows are not replicated, so a dump of them would leave them empty on the other nodes. */
 static bool is_system_table(const struct ls_table_name *n)
 {
     static const char *const prefixes[] = {"time_zone", "help_"};
@@ -58,19 +57,22 @@ static bool is_system_table(const struct ls_table_name *n)
     return found;
 }
 
-static bool drops_system_tables(const struct ls_ddl_request *r)
+/* A dump drops each of them before it sends the rows. */
+static void examine_drop(struct ls_provider *p, const struct ls_ddl_request *r,
+                         struct ls_ddl_hazards *h)
 {
     const struct ls_statement *st = &r->sent.head;
+    const bool drops = r->command == LS_COMMAND_PLAIN && st->verb == LS_VERB_DROP;
 
-    for (size_t i = 0; st->verb == LS_VERB_DROP && i < r->in.key_count; i++) {
+    for (size_t i = 0; drops && i < r->in.key_count; i++) {
         const struct ls_table_name *n = &r->tables[i];
+        const bool is_whole = n->table[0] == '\0' && st->target == LS_ON_DATABASE;
 
-        if (strcmp(n->db, "mysql") == 0 &&
-            (n->table[0] != '\0' ? is_system_table(n) : st->target == LS_ON_DATABASE)) {
-            return true;
+        if (strcmp(n->db, "mysql") == 0 && (is_whole || is_system_table(n))) {
+            h->cannot_reload = ls_writes_obstacle_to_reload(p, r);
+            h->drops_system_schema |= is_whole;
         }
     }
-    return false;
 }
 
 /* ---- the text ---- */
@@ -137,7 +139,6 @@ static void examine_text(const struct ls_ddl_request *r, struct ls_ddl_hazards *
     }
     h->takes_varying_default =
         r->command == LS_COMMAND_ROWS && is_shared && takes_varying_default(&r->sent.head, first);
-    h->drops_system_tables = r->command == LS_COMMAND_PLAIN && drops_system_tables(r);
     /* CREATE OR REPLACE DATABASE would stop at such a file when it has dropped the tables. */
     if (r->command == LS_COMMAND_PLAIN && r->in.key_count > 0 &&
         ls_statement_replaces_database(text->at, text->len) &&
@@ -326,6 +327,7 @@ void ls_unsafe_examine(struct ls_provider *p, struct ls_ddl_request *r, struct l
         return;
     }
     ls_writes_examine(p, r, o);
+    examine_drop(p, r, &o->unsafe);
     examine_text(r, &o->unsafe);
     const enum unsafety result =
         ls_ddl_is_unsafe(&o->unsafe)

@@ -2,6 +2,7 @@
 #include "plugin/provider/ddl/origin/writes.h"
 
 #include "plugin/provider/client/context.h"
+#include "plugin/provider/client/dump_filter.h"
 #include "plugin/provider/mariadb/formats/rewrite.h"
 #include "plugin/provider/mariadb/hooks/local_writes.h"
 #include "plugin/provider/mariadb/hooks/prepared_statement.h"
@@ -34,11 +35,19 @@ static struct ls_provider *_Atomic served;
 
 /* ---- which tables ---- */
 
+/* Any other write to these tables stays on its node, as ANALYZE LOCAL TABLE does. */
+static bool loads_statistics(const struct ls_table_name *n)
+{
+    return ls_server_skips_unique_checks() && strcmp(n->db, "mysql") == 0 &&
+           (strcmp(n->table, "table_stats") == 0 || strcmp(n->table, "column_stats") == 0 ||
+            strcmp(n->table, "index_stats") == 0);
+}
+
 static bool is_replicated(const struct ls_table_name *n, const char *engine)
 {
     const bool is_ordinary = strcmp(engine, "MyISAM") == 0 || strcmp(engine, "Aria") == 0;
 
-    return ls_local_write_is_refused(n->db, n->table, true) &&
+    return (ls_local_write_is_refused(n->db, n->table, true) || loads_statistics(n)) &&
            ((is_ordinary && strcmp(n->db, "mysql") == 0) || ls_server_replicates_engine(engine));
 }
 
@@ -63,6 +72,25 @@ bool ls_writes_are_ordered(const struct ls_table_name *n)
 
     return atomic_load(&served) != NULL && ls_write_statement_can_be_ordered() &&
            ls_frm_read(n->db, n->table, 0, &frm) && is_replicated(n, engine_of(&frm));
+}
+
+const char *ls_writes_obstacle_to_reload(struct ls_provider *p, const struct ls_ddl_request *r)
+{
+    char member[LS_NAME_SIZE];
+
+    if (!ls_write_statement_can_be_ordered()) {
+        return "this node lacks the patches for that";
+    }
+    if (r->follows_primary) {
+        return "it comes from an asynchronous primary";
+    }
+    if (!ls_engine_choice_refuses_writes()) {
+        return "cluster.other_engines is keep";
+    }
+    if (ls_node_abilities_find_other_series(p, member)) {
+        return "the nodes run different series of MariaDB";
+    }
+    return ls_dump_filter_is_running() ? NULL : "this node lacks plugin_load_add=lockstep_status";
 }
 
 /* ---- whether it is repeatable ---- */

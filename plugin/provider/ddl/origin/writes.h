@@ -15,6 +15,10 @@ void ls_writes_watch(struct ls_provider *p);
 /* Whether this node would order a client's write to this table. */
 bool ls_writes_are_ordered(const struct ls_table_name *n);
 
+/* Returns why a dump could drop the tables of the mysql schema but not fill them again on all
+ * nodes, or NULL. */
+const char *ls_writes_obstacle_to_reload(struct ls_provider *p, const struct ls_ddl_request *r);
+
 /* Finds what keeps an ordered write from being repeated on the other nodes, and gives its events
  * the values of its user variables and the hashes of its passwords. It does nothing for other
  * statements. */

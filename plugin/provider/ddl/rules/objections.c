@@ -68,12 +68,16 @@ static struct ls_ddl_plan judge_hazards(const struct ls_ddl_hazards *h)
         REFUSE(h->takes_varying_default,
                "The table has a default such as UUID(), for which each node would store its own "
                "value. Give all columns a value, without a list of columns; or use InnoDB"),
-        REFUSE(h->drops_system_tables,
-               "The rows of the mysql schema are not replicated, so restoring it would leave the "
-               "other nodes without accounts. Dump with --ignore-database=mysql, or restore this "
-               "dump without that schema: "
+        REFUSE(h->cannot_reload != NULL,
+               "A dump of the mysql schema cannot be loaded on all nodes, because %s. Dump with "
+               "--ignore-database=mysql, or restore this dump without that schema: "
                "awk '/^(USE|CREATE DATABASE|..!40000 DROP DATABASE) /{m=/`mysql`/} !m' FILE | "
-               "mariadb. For accounts, see \"Dump and restore with SQL\" in the manual"),
+               "mariadb. For accounts, see \"Add databases to a cluster\" in the manual",
+               h->cannot_reload),
+        REFUSE(
+            h->drops_system_schema,
+            "The mysql schema has the tables of the cluster's members. Drop only the tables that "
+            "you want to replace"),
         REFUSE(h->stray_file[0] != '\0',
                "This node could not replace the database, because its directory has the file %s. "
                "Move all such files away, and repeat the statement",

@@ -21,7 +21,8 @@ struct ls_ddl_hazards {
     bool changes_own_quoting;
     bool joins_words;
     bool takes_varying_default;
-    bool drops_system_tables;
+    const char *cannot_reload; /* why, for what it drops of the mysql schema */
+    bool drops_system_schema;
     char stray_file[LS_DDL_TEXT_SIZE]; /* in the database that it replaces */
     bool needs_session;
     const char *write_part;             /* of an ordered write, like the next */

@@ -613,9 +613,10 @@ static void note_id(const struct columns *columns, const struct ls_index *index,
     out->is_in_index |= has_id && is_asked;
 }
 
-static bool has_varying_default(const struct columns *columns)
+static unsigned traits_of_defaults(const struct columns *columns)
 {
     struct ls_reader r = columns->formulas;
+    unsigned traits = 0;
 
     while (!r.failed && ls_reader_left(&r) > 0) {
         const unsigned kind = ls_get_u8(&r);
@@ -629,12 +630,10 @@ static bool has_varying_default(const struct columns *columns)
         }
         for (struct ls_lexer s = ls_lexer_begin(&(struct ls_sql_text){text, len, 0}); s.size > 0;
              ls_lexer_next(&s)) {
-            if ((ls_sql_call_at(&s).traits & (LS_FN_UNREPEATABLE | LS_FN_SEEDED)) != 0) {
-                return true;
-            }
+            traits |= ls_sql_call_at(&s).traits;
         }
     }
-    return r.failed;
+    return r.failed ? traits | LS_FN_RANDOM : traits;
 }
 
 /* Notes the columns that the server fills by itself. */
@@ -653,7 +652,8 @@ static void note_automatic(const struct columns *columns, struct ls_frm *out)
             out->row_end_offset = (uint16_t)(size_at(column, COLUMN_SIZE, COLUMN_OFFSET_AT) - 1);
         }
     }
-    out->has_varying_default = has_varying_default(columns);
+    out->of_defaults = traits_of_defaults(columns);
+    out->has_varying_default = (out->of_defaults & (LS_FN_UNREPEATABLE | LS_FN_SEEDED)) != 0;
 }
 
 bool ls_frm_parse(const void *bytes, size_t size, unsigned index_number, struct ls_frm *out)

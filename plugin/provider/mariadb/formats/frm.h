@@ -29,6 +29,7 @@ struct ls_frm {
     uint16_t row_end_offset;     /* and its place in a row of the server */
     bool has_history_by_size;    /* PARTITION BY SYSTEM_TIME LIMIT */
     bool has_varying_default;    /* a default such as UUID(), which each node evaluates itself */
+    unsigned of_defaults;        /* the LS_FN_ traits of all that its defaults call */
     uint64_t stamped;            /* the set of TIMESTAMP columns with DEFAULT NOW() or ON UPDATE */
     uint64_t restamped;          /* those of them with ON UPDATE */
     uint32_t average_row_length; /* the table option */

@@ -24,7 +24,8 @@ bool ls_hook_sequence_ddl(void);
  * drawing. Any other lock for writing stays refused.
  *
  * MariaDB 11.8.10 adds a default's sequences inside open_tables(), before the first call that we
- * see, and has no function for it. There the INSERT still fails, and doctor warns of that. */
+ * see, and has no function for it. There only a dump loads, whose lock client/dump_filter.h leaves
+ * out. */
 
 /* The statement can end in these two ways only. Both hooks must be in place. */
 enum ls_sequence_lock_end { LS_SEQUENCE_LOCK_TAKEN = 1, LS_SEQUENCE_LOCK_FAILED = 2 };

@@ -165,7 +165,7 @@ static bool forget_dropped(struct round *r)
 }
 
 struct memory {
-    uint64_t changes;
+    uint64_t changes, loads;
     bool was_writer, was_transparent;
     int64_t next_us;
     unsigned logged_error;
@@ -199,8 +199,10 @@ static void poll_once(struct ls_provider *p, struct memory *m)
         r.node.is_transparent == m->was_transparent) {
         return;
     }
+    const uint64_t loads = r.news.loads;
     m->changes = r.news.changes;
-    r.node.has_missed = atomic_exchange(&has_missed, false) || !m->was_writer;
+    r.node.has_loaded = loads != m->loads;
+    r.node.has_missed = atomic_exchange(&has_missed, false) || !m->was_writer || r.node.has_loaded;
     const bool dropped = atomic_exchange(&has_dropped, false);
     const bool ok = (!r.node.is_writer || ls_events_await(p, atomic_load(&p->delivered_seqno))) &&
                     align(&r) && (!dropped || forget_dropped(&r));
@@ -211,6 +213,7 @@ static void poll_once(struct ls_provider *p, struct memory *m)
         ls_aligner_note_dropped();
     }
     log_error(m, r.error);
+    m->loads = ok ? loads : m->loads;
     m->was_writer = r.node.is_writer;
     m->was_transparent = r.node.is_transparent;
     m->next_us = ls_clock_us() + (ok ? ROUND_US : RETRY_US);

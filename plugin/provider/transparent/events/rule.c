@@ -81,7 +81,7 @@ struct ls_event_step ls_event_align(const struct ls_event_facts *e, const struct
             .status = LS_EVENT_ENABLED, .as_of = e->due - 1, .aligns = true};
     }
     const enum ls_event_status wanted = wanted_status(e);
-    if (wanted != e->local) {
+    if (wanted != e->local || (n->has_loaded && wanted == LS_EVENT_ENABLED)) {
         return (struct ls_event_step){.status = wanted, .as_of = n->now, .aligns = true};
     }
     return (struct ls_event_step){.aligns = !e->is_aligned};

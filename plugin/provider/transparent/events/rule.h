@@ -41,6 +41,7 @@ struct ls_event_node {
     bool is_transparent;
     bool is_writer;
     bool has_missed;        /* it has skipped occurrences that it may have to run now */
+    bool has_loaded;        /* mysql.event has rows that the scheduler may not have read */
     int64_t disabled_seqno; /* a statement whose DISABLE may be missing from the table; 0: none */
 };
 

@@ -251,6 +251,11 @@ bool ls_server_skips_unique_checks(void)
     return has_option(LS_OPTION_RELAXED_UNIQUE_CHECKS);
 }
 
+bool ls_server_skips_foreign_key_checks(void)
+{
+    return has_option(LS_OPTION_NO_FOREIGN_KEY_CHECKS);
+}
+
 bool ls_server_quotes_names(void)
 {
     return has_option(LS_OPTION_QUOTE_SHOW_CREATE);

@@ -212,6 +212,15 @@ bool ls_session_sets_variables(void)
     return has_command(LS_SQLCOM_SET_OPTION);
 }
 
+/* The number is then the one behind the last command. A series adds its commands at the end, and
+ * none of those runs a stored procedure. */
+bool ls_session_is_before_parsing(void)
+{
+    void *connection = ls_symbols.command_kind != NULL ? ls_server_connection() : NULL;
+
+    return connection != NULL && ls_symbols.command_kind(connection) > LS_SQLCOM_BACKUP_LOCK;
+}
+
 bool ls_session_creates_sequence(void)
 {
     if (ls_public_session() != NULL) {

@@ -22,6 +22,8 @@ enum ls_command ls_session_command(void);
 bool ls_session_creates_table(void);
 /* Whether it is SET. */
 bool ls_session_sets_variables(void);
+/* Whether the server has yet to parse the client's query, and so is in no stored program. */
+bool ls_session_is_before_parsing(void);
 /* Whether @@in_transaction is set. False if it cannot be read from this server. */
 bool ls_session_is_in_transaction(void);
 /* Whether it is CREATE SEQUENCE. */
