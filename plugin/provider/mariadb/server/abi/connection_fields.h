@@ -6,8 +6,6 @@
 
 #include "plugin/server/constants.h"
 
-#include "plugin/server/constants.h"
-
 #include <stdint.h>
 
 /* Searches for the places, with any connection as a sample. For layouts.c. */
