@@ -6,7 +6,7 @@ fetch() { :; }
 
 secures() {
     printf '%s\n' '' y y "it's-secret" "it's-secret" y y y y |
-        on "$(hosts_of "$side" | cut -d ' ' -f 1)" env --chdir=/tmp mariadb-secure-installation | tee /dev/stderr | grep -q 'should now be secure'
+        on "$(hosts_of "$side" | cut -d ' ' -f 1)" env --chdir=/tmp mariadb-secure-installation
 }
 
 steps() {

@@ -15,8 +15,7 @@ static void only_known_parts_are_repeatable(void **state)
 {
     EACH(t, "REPLACE user (a) VALUES (1)", "INSERT IGNORE version (a) VALUES (NOW())",
          "UPDATE t SET a = '?' /* ? */", "INSERT INTO user (rand) VALUES ('a@b'), (@id)",
-         "DELETE FROM global_priv WHERE User='root' AND (Host NOT IN('a', 'b')) OR EXISTS (SELECT "
-         "1)",
+         "DELETE FROM db WHERE User='root' AND (Host NOT IN('a', 'b')) OR EXISTS (SELECT 1)",
          "UPDATE t SET p = json_set(p, '$.a', PASSWORD('x')) ORDER BY id LIMIT 1",
          "INSERT t VALUES (1) ON DUPLICATE KEY UPDATE a = VALUES(a) + CAST(b AS DECIMAL(3, 1))")
     {
