@@ -16,8 +16,8 @@
  * any other one a stand-in. */
 #define LS_FEED_LOCAL_ENGINES                                                                      \
     "'InnoDB','Aria','MyISAM','MRG_MyISAM','MEMORY','CSV','ARCHIVE','BLACKHOLE','ROCKSDB',"        \
-    "'Mroonga','OQGRAPH','SEQUENCE','SQL_SEQUENCE','PERFORMANCE_SCHEMA','partition','binlog','"    \
-    "wsrep'"
+    "'Mroonga','OQGRAPH','SEQUENCE','SQL_SEQUENCE','PERFORMANCE_SCHEMA','partition','binlog',"     \
+    "'wsrep','online_alter_log'"
 
 #define LS_FEED_ITEM_SIZE 40
 #define LS_FEED_OVERLAP_MAX 64
