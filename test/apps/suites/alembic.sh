@@ -1,6 +1,6 @@
 # shellcheck shell=bash disable=SC2034,SC2016 # run reads the variables, and the clients' host expands APPS_*
 # Alembic's tests that use a database.
-packages=(python3-alembic python3-mysqldb python3-pytest)
+packages=(python3-alembic python3-dateutil python3-mysqldb python3-pytest)
 least=200
 
 fetch() { from_source alembic alembic tests setup.cfg; }
