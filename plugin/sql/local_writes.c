@@ -101,14 +101,18 @@ static const char *advice_for(enum role role)
 void ls_local_write_word(const char *db, const char *table, enum ls_local_write_kind kind,
                          char out[LS_LOCAL_WRITE_TEXT_SIZE])
 {
-    snprintf(out, LS_LOCAL_WRITE_TEXT_SIZE, "Table '%.100s.%.100s' is not in InnoDB, so %s. %s%s",
-             db, table,
-             kind == LS_LOCAL_WRITE_ROWS
-                 ? "the other nodes would not get this write"
-                 : "its rows were kept: the cluster would refuse to load them again",
-             strcmp(db, "mysql") == 0
-                 ? "Only a node with patches replicates writes to it, and only those of a client's "
-                   "own INSERT, REPLACE, UPDATE or DELETE. "
-                 : "",
-             advice_for(role_of(db, table)));
+    const char *effect = kind == LS_LOCAL_WRITE_ROWS
+                             ? "the other nodes would not get this write"
+                             : "its rows were kept: the cluster would refuse to load them again";
+
+    if (strcmp(db, "mysql") == 0) {
+        snprintf(out, LS_LOCAL_WRITE_TEXT_SIZE,
+                 "Table 'mysql.%.64s' is not in InnoDB, so %s. Only a node with patches replicates "
+                 "writes to it, and only those of a client's own INSERT, REPLACE, UPDATE or "
+                 "DELETE. %s",
+                 table, effect, advice_for(role_of(db, table)));
+    } else {
+        snprintf(out, LS_LOCAL_WRITE_TEXT_SIZE, "Table '%.100s.%.100s' is not in InnoDB, so %s. %s",
+                 db, table, effect, advice_for(role_of(db, table)));
+    }
 }
