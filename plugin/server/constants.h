@@ -16,6 +16,7 @@
 #define LS_ENGINE_VERSION_SHIFT                                                                    \
     8 /* a storage engine's descriptor has the release above these bits */
 #define LS_MAX_HA 64
+#define LS_TRX_READ_WRITE 1
 #define LS_PLUGIN_VAR_BOOL 0x1
 #define LS_PLUGIN_VAR_INT 0x2
 #define LS_PLUGIN_VAR_LONG 0x3
@@ -75,6 +76,7 @@
 #define LS_F_UNLCK 2 /* the type with which external_lock() ends a statement */
 #define LS_NAME_LEN 192
 #define LS_OPTION_QUOTE_SHOW_CREATE (1LL << 11)
+#define LS_OPTION_AUTO_IS_NULL (1LL << 14)
 #define LS_OPTION_SAFE_UPDATES (1LL << 16)
 #define LS_OPTION_BIN_LOG (1LL << 18)
 #define LS_OPTION_NOT_AUTOCOMMIT (1LL << 19)

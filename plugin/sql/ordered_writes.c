@@ -147,6 +147,32 @@ bool ls_ordered_write_uses_event_state(const struct ls_sql_text *text)
     return false;
 }
 
+bool ls_ordered_write_reads_grantor(const struct ls_sql_text *text, const char *table)
+{
+    const struct ls_lexer of = ls_lexer_of(table);
+    struct ls_lexer s = ls_statement_parse(text).body;
+
+    if (!ls_lexer_is(&of, "tables_priv|columns_priv|procs_priv|proxies_priv")) {
+        return false;
+    }
+    for (ls_lexer_seek(&s, "WHERE|ON|USING|ORDER BY"); s.size > 0; ls_lexer_next(&s)) {
+        struct ls_lexer name = ls_lexer_bare(&s);
+
+        name.qualified = false;
+        if (*s.at != '\'' && ls_lexer_is(&name, "Grantor|Timestamp")) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool ls_ordered_write_tests_for_null(const struct ls_sql_text *text)
+{
+    struct ls_lexer s = ls_lexer_begin(text);
+
+    return ls_lexer_seek(&s, "IS NULL|ISNULL");
+}
+
 bool ls_ordered_write_is_counting(const char *table)
 {
     int end = 0;

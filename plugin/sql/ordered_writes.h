@@ -29,6 +29,13 @@ bool ls_ordered_write_depends_on_order(const struct ls_sql_text *text, bool numb
 /* Whether it may read or change what each node keeps for itself in mysql.event. */
 bool ls_ordered_write_uses_event_state(const struct ls_sql_text *text);
 
+/* Whether it may choose rows by the Grantor or Timestamp of this table of the mysql schema, which a
+ * GRANT sets differently on each node. */
+bool ls_ordered_write_reads_grantor(const struct ls_sql_text *text, const char *table);
+
+/* Whether it has IS NULL, which sql_auto_is_null turns into a test for the session's last id. */
+bool ls_ordered_write_tests_for_null(const struct ls_sql_text *text);
+
 /* Whether this is a table of the SEQUENCE engine, such as seq_1_to_9. */
 bool ls_ordered_write_is_counting(const char *table);
 

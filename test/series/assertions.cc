@@ -109,6 +109,7 @@ INLINE void check_connections()
     IS(LS_WSREP_MODE_APPLIER_SKIP_FK_CHECKS_IN_IST, WSREP_MODE_BF_MARIABACKUP << 1);
     IS(LS_STMT_QUERY_TYPE, THD::STMT_QUERY_TYPE);
     IS(LS_WARN_LEVEL_ERROR, Sql_condition::WARN_LEVEL_ERROR);
+    IS(LS_TRX_READ_WRITE, Ha_trx_info::TRX_READ_WRITE);
     IS(LS_DA_EMPTY, Diagnostics_area::DA_EMPTY);
     IS(LS_DA_OK, Diagnostics_area::DA_OK);
     IS(LS_DA_ERROR, Diagnostics_area::DA_ERROR);
@@ -417,6 +418,11 @@ INLINE void check_objects()
     FIELD_FROM(ls_server_diagnostics, affected_rows, Diagnostics_area, m_affected_rows, after_message);
     FIELD_FROM(ls_server_diagnostics, status, Diagnostics_area, m_status, after_message);
     PLACE(ls_server_diagnostics, flags, bulk_flag == AT(ls_server_diagnostics, flags[1]) ? bulk_flag - 4 : bulk_flag);
+    FIELD(ls_server_engine_part, engine, Ha_trx_info, m_ht);
+    FIELD(ls_server_engine_part, flags, Ha_trx_info, m_flags);
+    FIELD(ls_server_engine_part, next, Ha_trx_info, m_next);
+    FIELD(ls_server_engine_data, own, Ha_data, ha_ptr);
+    FIELD(ls_server_engine_data, parts, Ha_data, ha_info);
     FIELD(ls_server_hash, get_key, HASH, get_key);
     FIELD(ls_server_hash, free, HASH, free);
     FIELD(ls_server_user_variable, type, user_var_entry, m_type_handler);

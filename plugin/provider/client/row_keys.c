@@ -112,6 +112,23 @@ static bool refuses_unlogged(void)
                "or a statement on that table alone, or version it by timestamps");
 }
 
+static bool is_named(struct ls_piece part, const char *name)
+{
+    return part.len == strlen(name) && memcmp(part.data, name, part.len) == 0;
+}
+
+/* InnoDB writes these rows on each node by itself, so a node could fail to apply a client's. */
+static bool refuses_statistics(const struct ls_piece parts[PARTS])
+{
+    return is_named(parts[SCHEMA], "mysql") &&
+           (is_named(parts[TABLE], "innodb_table_stats") ||
+            is_named(parts[TABLE], "innodb_index_stats")) &&
+           ls_server_fail_statement(
+               "Refused, and no node has changed. Each node keeps its own rows in "
+               "mysql.innodb_table_stats and innodb_index_stats. Use ANALYZE TABLE, or run the "
+               "statement on each node after SET SESSION wsrep_on=OFF");
+}
+
 static bool is_versioned_by_time(const struct ls_table_traits *traits)
 {
     return ls_table_has(traits, LS_TRAIT_VERSIONED) &&
@@ -233,6 +250,10 @@ enum ls_rc ls_row_keys_add(struct ls_provider *p, struct ls_trx *trx, const wsre
     }
     for (size_t i = 0; i < count && i < PARTS; i++) {
         row.parts[i] = (struct ls_piece){key->key_parts[i].ptr, key->key_parts[i].len};
+    }
+    if (count >= ROW && type >= LS_KEY_UPDATE && refuses_statistics(row.parts)) {
+        *is_refused = true;
+        return LS_OK;
     }
     if (count == PARTS && row.parts[ROW].len > 0 &&
         !ls_generated_ids_note_key(row.parts, &trx->id_tables)) {

@@ -13,6 +13,13 @@ grant="INSERT INTO mysql.db (Host, User, Db)"
 
 must sql 1 "CREATE DATABASE t; CREATE TABLE t.i (id INT PRIMARY KEY); CREATE USER u@h, gone@h, plain@localhost$IDENTIFIED;
     GRANT SELECT ON t.* TO plain@localhost; CREATE FUNCTION t.f() RETURNS INT NO SQL RETURN 1"
+must sql 2 "SET wsrep_on = OFF; DELETE FROM mysql.innodb_index_stats WHERE table_name = 'i'"
+for statement in "DELETE FROM mysql.innodb_index_stats WHERE table_name = 'i'" "UPDATE mysql.innodb_table_stats SET n_rows = 77" \
+    "INSERT INTO mysql.innodb_table_stats VALUES ('t', 'none', NOW(), 77, 1, 1)"; do
+    expect "InnoDB's statistics are each node's own: $statement" fails "1180 .*wsrep_on=OFF" "$statement"
+done
+has 0 "SELECT COUNT(*) FROM mysql.innodb_table_stats WHERE n_rows = 77"
+works "  and the advice works" "SET SESSION wsrep_on=OFF; UPDATE mysql.innodb_table_stats SET n_rows = 77 WHERE table_name = 'i'"
 if [ "${PATCHES:-}" = no ]; then
     expect "a node without patches refuses the write" fails "1180 .*with patches" "$grant VALUES ('h', 'u', 'a')"
     granted NULL
@@ -45,15 +52,28 @@ has 0 "SELECT COUNT(*) FROM i"
 works "TRUNCATE" "INSERT INTO mysql.time_zone_leap_second VALUES (1, 1); TRUNCATE mysql.time_zone_leap_second; INSERT INTO mysql.time_zone_leap_second VALUES (2, 1)"
 has 2 "SELECT Transition_time FROM mysql.time_zone_leap_second"
 
+goes_on="BEGIN; INSERT INTO mysql.time_zone_leap_second VALUES (3, 1); INSERT INTO i VALUES (8); COMMIT;
+    SET autocommit = 0; DO (SELECT COUNT(*) FROM mysql.db); DELETE FROM mysql.time_zone_leap_second WHERE Transition_time = 2; INSERT INTO i VALUES (9); COMMIT"
+if [ "$(sql 1 "SELECT @@log_bin")" = 1 ]; then
+    expect "with log_bin, a transaction that goes on to write to InnoDB is rolled back" fails 1180 "$goes_on"
+    has 3 "SELECT Transition_time FROM mysql.time_zone_leap_second; SELECT * FROM i"
+else
+    works "a transaction goes on to write to InnoDB, and commits" "$goes_on"
+    has "3 8 9" "SELECT Transition_time FROM mysql.time_zone_leap_second; SELECT * FROM i"
+fi
+must sql 1 "DELETE FROM t.i; GRANT SELECT ON t.i TO u@h"
+
 expect "a transaction with writes refuses it" fails "1180 .*COMMIT first" "BEGIN; INSERT INTO i VALUES (1); CALL p('i'); ROLLBACK;
     BEGIN; INSERT INTO i VALUES (2); CALL p('i'); COMMIT"
 has 2 "SELECT * FROM i"
 for statement in "$grant VALUES ('h', 'u', UUID())" "$grant VALUES ('h', 'u', @@port)" "$grant VALUES ('h', 'u', f())" "SELECT writes()" \
     "DELETE FROM mysql.db LIMIT 1" "$grant SELECT 'h', 'u', ID FROM information_schema.PROCESSLIST" "$grant SELECT 'h', 'u', db_name FROM mysql.table_stats" \
     "UPDATE mysql.db, i SET Db = 'x', id = 3 WHERE Db = 'i'" "BEGIN; DO (SELECT COUNT(*) FROM i); $grant SELECT 'h', 'u', id FROM i" \
-    "LOCK TABLES mysql.db WRITE; SELECT writes()" "UPDATE mysql.event SET status = 'ENABLED'"; do
+    "LOCK TABLES mysql.db WRITE; SELECT writes()" "UPDATE mysql.event SET status = 'ENABLED'" \
+    "DELETE FROM mysql.tables_priv WHERE Grantor = 'root@localhost'" "SET sql_auto_is_null = 1; DELETE FROM mysql.time_zone WHERE Time_zone_id IS NULL"; do
     expect "refused: $statement" fails 1180 "$statement"
 done
+works "a grantor can be set" "UPDATE mysql.tables_priv SET Grantor = 'x' WHERE User = 'u'"
 expect "a duplicate stops all nodes at the same row" fails 1062 "$grant VALUES ('h', 'u', 'k'), ('h', 'u', 'i'), ('h', 'u', 'l')"
 must sql 1 "GRANT SELECT (User), UPDATE (Select_priv) ON mysql.db TO plain@localhost; GRANT UPDATE (Host) ON mysql.user TO plain@localhost"
 expect_same "privileges are checked" "1142 1143 1356" "$(client 1 --user=plain --force <<<"SET autocommit = 0; DELETE FROM mysql.db;

@@ -134,6 +134,9 @@ static const char *hazard_of_table(const struct ls_ddl_request *r, const struct 
         ls_ordered_write_uses_event_state(&r->sent.text)) {
         return "has another status, originator and last_executed on each node";
     }
+    if (is_of_server && ls_ordered_write_reads_grantor(&r->sent.text, n->table)) {
+        return "has another Grantor and Timestamp on each node";
+    }
     return !ls_ordered_write_has_one_target(&r->sent.text) &&
                    ls_frm_has_file(n->db, n->table, "TRG")
                ? "has a trigger"
@@ -172,6 +175,10 @@ static const char *hazard_of_statement(const struct ls_ddl_request *r)
     }
     if (numbers_rows && ls_statement_session_insert_id() != 0 && !r->follows_primary) {
         return "SET insert_id";
+    }
+    if (numbers_rows && ls_server_takes_null_for_last_id() &&
+        ls_ordered_write_tests_for_null(&r->sent.text)) {
+        return "IS NULL under sql_auto_is_null";
     }
     return ls_ordered_write_depends_on_order(&r->sent.text, numbers_rows)
                ? "an order of rows that no ORDER BY gives"
@@ -281,6 +288,9 @@ void ls_writes_end(const struct ls_ddl_request *r)
 {
     if (r->write.is_examined && r->write.has_changed_rows) {
         ls_write_statement_commit_rows();
+    }
+    if (r->write.is_examined) {
+        ls_write_statement_leave_transaction();
     }
 }
 

@@ -2,6 +2,7 @@
 #include "plugin/provider/mariadb/hooks/write_statement.h"
 
 #include "plugin/provider/mariadb/hooks/parsed.h"
+#include "plugin/provider/mariadb/server/abi/connection_fields.h"
 #include "plugin/provider/mariadb/server/abi/server.h"
 #include "plugin/provider/mariadb/server/abi/symbols.h"
 #include "plugin/provider/mariadb/server/abi/table_use.h"
@@ -74,6 +75,17 @@ void ls_write_statement_leave_order(void)
 void ls_write_statement_commit_rows(void)
 {
     (void)ls_symbols.commit_aria(ls_server_connection(), ls_server_holds_table_locks());
+}
+
+/* With log_bin the rows are also among the transaction's events, and its commit would send them to
+ * the other nodes a second time. So the server's refusal must stay there. */
+void ls_write_statement_leave_transaction(void)
+{
+    if (ls_symbols.emulates_binlog != NULL && *ls_symbols.emulates_binlog != 0 &&
+        ls_session_is_in_transaction()) {
+        ls_connection_forget_writes(ls_server_connection(),
+                                    ls_symbols.find_engine(NULL, LS_DB_TYPE_ARIA));
+    }
 }
 
 static bool may_be_ordered(void)

@@ -28,6 +28,9 @@ void ls_write_statement_leave_order(void);
 /* Commits the rows that it has written to Aria, which would otherwise wait for UNLOCK TABLES. A
  * crash would take them back although the node has passed their seqno. */
 void ls_write_statement_commit_rows(void);
+/* Takes those rows out of an open transaction. The server would refuse its COMMIT if it also wrote
+ * to InnoDB. Does nothing with log_bin. */
+void ls_write_statement_leave_transaction(void);
 
 /* Makes the server put the values of parameters into the text of the statement that it has just
  * prepared, if that may become an ordered write. Call it whenever the server cleans up a prepared

@@ -8,6 +8,7 @@
 #include "plugin/provider/mariadb/server/session/statement_session.h"
 #include "plugin/server/constants.h"
 
+#include "wsrep/base/alloc.h"
 #include "wsrep/os/thread.h"
 
 #include <stdatomic.h>
@@ -176,6 +177,24 @@ int64_t *ls_connection_row_count(void *connection)
 const char *ls_connection_counters(void *connection)
 {
     return field(connection, counters_at);
+}
+
+void ls_connection_forget_writes(void *connection, const void *engine)
+{
+    const size_t size = ls_server_connection_size(connection);
+
+    if (engine == NULL || ls_symbols.engine_data == NULL ||
+        size > LS_THD_WORDS_MAX * sizeof(uintptr_t)) {
+        return;
+    }
+    uintptr_t *stand_in = ls_alloc_raw(LS_THD_WORDS_MAX * sizeof(*stand_in));
+    const uintptr_t own = (uintptr_t)ls_symbols.engine_data(addressed(stand_in), engine);
+    struct ls_server_engine_data *data = field(connection, offset_of(own, stand_in, size));
+
+    if (data != NULL && data->parts[1].engine == engine) {
+        data->parts[1].flags &= (uint8_t)~LS_TRX_READ_WRITE;
+    }
+    free(stand_in);
 }
 
 static struct ls_server_diagnostics *diagnostics_of(void *connection)

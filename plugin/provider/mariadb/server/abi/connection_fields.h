@@ -43,6 +43,10 @@ void ls_connection_end_bulk(void *connection);
 /* Returns the session's status counters, or NULL. com_status_vars has their offsets. */
 const char *ls_connection_counters(void *connection);
 
+/* Makes the open transaction forget that it has written through this storage engine. Does nothing
+ * if the layout is unknown. */
+void ls_connection_forget_writes(void *connection, const void *engine);
+
 /* The result that a connection has for its client. */
 struct ls_answer {
     uint32_t status;

@@ -246,6 +246,11 @@ bool ls_server_autocommit_is_off(void)
     return has_option(LS_OPTION_NOT_AUTOCOMMIT);
 }
 
+bool ls_server_takes_null_for_last_id(void)
+{
+    return has_option(LS_OPTION_AUTO_IS_NULL);
+}
+
 bool ls_server_skips_unique_checks(void)
 {
     return has_option(LS_OPTION_RELAXED_UNIQUE_CHECKS);

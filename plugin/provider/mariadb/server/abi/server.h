@@ -57,6 +57,7 @@ bool ls_server_is_killed(void); /* this thread's connection */
 /* Session state of this thread's connection. */
 bool ls_server_holds_table_locks(void);
 bool ls_server_autocommit_is_off(void);
+bool ls_server_takes_null_for_last_id(void); /* sql_auto_is_null */
 bool ls_server_skips_foreign_key_checks(void);
 bool ls_server_skips_unique_checks(void); /* as a dump does */
 bool ls_server_quotes_names(void);        /* sql_quote_show_create */

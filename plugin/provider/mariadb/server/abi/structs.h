@@ -227,6 +227,18 @@ struct ls_server_diagnostics {
     uint8_t flags[2][4];
 };
 
+/* An Ha_trx_info: a storage engine's part in a statement or a transaction */
+struct ls_server_engine_part {
+    const void *next, *engine;
+    uint8_t flags;
+};
+
+/* The beginning of an Ha_data */
+struct ls_server_engine_data {
+    const void *own;
+    struct ls_server_engine_part parts[2]; /* in the statement, and in the transaction */
+};
+
 /* A HASH */
 struct ls_server_hash {
     const void *unused[12];

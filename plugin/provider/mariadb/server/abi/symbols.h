@@ -246,6 +246,7 @@ typedef void ls_server_error_handler(unsigned code, const char *text, unsigned l
     FN(0, end_toi, "_Z22wsrep_to_isolation_endP3THD", void, void *thd)                             \
     FN(0, end_empty_transaction, "_Z18wsrep_commit_emptyP3THDb", void, void *thd, bool all)        \
     FN(0, commit_aria, "_ZN8ha_maria15implicit_commitEP3THDb", int, void *thd, bool begins_next)   \
+    FN(0, engine_data, "thd_get_ha_data", void *, const void *thd, const void *engine)             \
     VAR(0, program_parse_table, "_ZTV12sp_lex_local", const void *const)                           \
     /* with its user variables */                                                                  \
     VAR(0, variable_key, "get_var_key", const void)                                                \
