@@ -110,6 +110,7 @@ def setup(rng: random.Random) -> Iterator[str]:
     for table in (SHARED, "parent", "child"):
         yield f"CREATE TABLE {table} (n INT PRIMARY KEY, {COLUMNS}) ENGINE={rng.choice(ENGINES[:-1])}"
         yield f"INSERT INTO {table} (n) SELECT seq FROM seq_1_to_{ROWS}"
+    yield "SHOW TABLE STATUS WHERE Engine <> 'InnoDB'"
     yield "ALTER TABLE child ADD FOREIGN KEY (n) REFERENCES parent (n) ON DELETE CASCADE"
 
 

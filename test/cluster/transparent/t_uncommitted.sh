@@ -20,8 +20,13 @@ echo "SET autocommit = 0; INSERT INTO held (id) VALUES (1);" >&"$input"
 must sql 1 "CREATE TABLE t.parent (id INT PRIMARY KEY) ENGINE=MyISAM"
 expect "another connection can write a new table at once" sql 1 "INSERT INTO t.parent VALUES (1), (2)"
 must on 1 "CREATE TABLE IF NOT EXISTS parent (id INT) ENGINE=MyISAM; CREATE TABLE child (id INT PRIMARY KEY, p INT) ENGINE=MyISAM;
+    SELECT TABLE_NAME FROM information_schema.TABLES WHERE TABLE_SCHEMA = 't' AND TABLE_NAME = 'child' AND ENGINE <> 'InnoDB';
     INSERT INTO child VALUES (1, 1), (2, 2); ALTER TABLE child ADD FOREIGN KEY (p) REFERENCES parent (id) ON DELETE CASCADE; DELETE FROM parent WHERE id = 1"
 expect_same "a migration's foreign key cascades" 2 "$(on 2 "SELECT id FROM child")"
+if has_patches; then
+    must on 1 "CREATE TABLE loose (id INT PRIMARY KEY, p INT) ENGINE=MyISAM; ALTER TABLE loose ADD FOREIGN KEY (p) REFERENCES parent (id) ON DELETE CASCADE"
+    expect "  but not that of a session that cannot know of the conversion" on 2 "INSERT INTO loose VALUES (1, 99)"
+fi
 must on 1 "ALTER TABLE child ENGINE=InnoDB; DO 0"
 expect_same "ENGINE=InnoDB removes the label" "child 0 parent 1" "$(on 2 "SELECT TABLE_NAME, CREATE_OPTIONS LIKE '%avg_row_length%'
     FROM information_schema.TABLES WHERE TABLE_SCHEMA = 't' AND TABLE_NAME IN ('child', 'parent') ORDER BY 1" | xargs)"

@@ -4,6 +4,7 @@
 
 #include "plugin/provider/apply/open_creations.h"
 #include "plugin/provider/ddl/origin/emptying.h"
+#include "plugin/provider/ddl/origin/unseen_tables.h"
 #include "plugin/provider/ddl/rules/conversion.h"
 #include "plugin/provider/ddl/table_facts.h"
 #include "plugin/provider/mariadb/hooks/create_table.h"
@@ -254,7 +255,13 @@ static bool convert_create(struct ls_parsed_create *statement, struct ls_ddl_hoo
     if (ls_clauses_have_parameter(text) || ls_engines_selects_variable(text)) {
         return convert_parsed(statement, s);
     }
-    return convert(text, &s->conversion, &s->table);
+    const bool existed = finds_table(s);
+    const bool ok = convert(text, &s->conversion, &s->table);
+
+    if (ok && !existed) {
+        ls_unseen_tables_add(&s->table);
+    }
+    return ok;
 }
 
 /* A table that the session may not see is left to the server's own error. */
@@ -368,6 +375,23 @@ static bool remove_label(const struct ls_sql_text *text, struct ls_engines_conve
     return c->text != NULL;
 }
 
+/* Executes a statement without the foreign keys that its session expects the table to ignore. Knex
+ * and Laravel add each key of a new table in this way. */
+static bool ignore_foreign_keys(const struct ls_sql_text *text, struct ls_engines_conversion *c,
+                                const struct ls_table_name *t, bool *ok)
+{
+    leave_out_foreign_keys_of(t, text, c);
+    if (c->text == NULL) {
+        return false;
+    }
+    snprintf(state()->warning, sizeof(state()->warning),
+             "Table '%s' gets no foreign key, like the storage engine that this session has just "
+             "asked for. ALTER TABLE ... ENGINE=InnoDB makes it an ordinary table",
+             t->table);
+    *ok = execute(c->text, c->len);
+    return true;
+}
+
 /* A table that has such an engine already is not new, and its rows may differ between the nodes. */
 static bool alter_engine(const struct ls_sql_text *text, struct ls_engines_conversion *c,
                          const struct ls_table_name *t, enum ls_engine_policy choice, bool *ok)
@@ -399,10 +423,16 @@ bool ls_to_innodb_alter(struct ls_ddl_hooked *s, void (*catch_up)(void), bool *o
     if (choice == LS_ENGINES_KEEP) {
         return false;
     }
-    if (c->text == NULL && (!names_innodb(text) || ls_clauses_have_parameter(text))) {
+    const bool depends_on_label =
+        names_innodb(text) || (has_foreign_keys(text) && ls_unseen_tables_have(&s->table));
+    if (c->text == NULL && (!depends_on_label || ls_clauses_have_parameter(text))) {
         return false;
     }
     catch_up();
-    return c->text != NULL ? alter_engine(text, c, &s->table, choice, ok)
-                           : ls_to_innodb_has_converted(&s->table) && remove_label(text, c, ok);
+    if (c->text != NULL) {
+        return alter_engine(text, c, &s->table, choice, ok);
+    }
+    return ls_to_innodb_has_converted(&s->table) &&
+           (names_innodb(text) ? remove_label(text, c, ok)
+                               : ignore_foreign_keys(text, c, &s->table, ok));
 }

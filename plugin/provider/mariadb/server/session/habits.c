@@ -64,12 +64,12 @@ static struct followed *own(void)
 enum ls_habit ls_habit_of_session(void)
 {
     if (!ls_guard_plugin_is_needed()) {
-        return ls_session_may_have_run(LS_COUNTED_BEGIN) ||
-                       ls_session_may_have_run(LS_COUNTED_COMMIT) ||
-                       ls_session_may_have_run(LS_COUNTED_SAVEPOINT)
+        return ls_session_count(LS_COUNTED_BEGIN) != 0 ||
+                       ls_session_count(LS_COUNTED_COMMIT) != 0 ||
+                       ls_session_count(LS_COUNTED_SAVEPOINT) != 0
                    ? LS_HABIT_COMMITS
-               : ls_session_may_have_run(LS_COUNTED_ROLLBACK) ? LS_HABIT_ROLLS_BACK
-                                                              : LS_HABIT_NONE;
+               : ls_session_count(LS_COUNTED_ROLLBACK) != 0 ? LS_HABIT_ROLLS_BACK
+                                                            : LS_HABIT_NONE;
     }
     return ls_guard_plugin_is_running() ? own()->habit : LS_HABIT_COMMITS;
 }

@@ -154,6 +154,9 @@ void ls_session_find(void)
         counted_offsets[LS_COUNTED_COMMIT] = counter_offset("commit");
         counted_offsets[LS_COUNTED_ROLLBACK] = counter_offset("rollback");
         counted_offsets[LS_COUNTED_SAVEPOINT] = counter_offset("savepoint");
+        counted_offsets[LS_COUNTED_SELECT] = counter_offset("select");
+        counted_offsets[LS_COUNTED_SHOW_DEFINITION] = counter_offset("show_create_table");
+        counted_offsets[LS_COUNTED_SHOW_TABLE_STATUS] = counter_offset("show_table_status");
         flush_number = number_of("flush");
         backup_number = number_of("backup");
         lock_tables_number = number_of("lock_tables");
@@ -161,15 +164,15 @@ void ls_session_find(void)
     }
 }
 
-bool ls_session_may_have_run(enum ls_counted statement)
+unsigned long ls_session_count(enum ls_counted statement)
 {
     const char *counters = ls_connection_counters(ls_server_connection());
-    unsigned long count = 1;
+    unsigned long count = LS_COUNT_UNKNOWN;
 
     if (counters != NULL && counted_offsets[statement] != 0) {
         memcpy(&count, counters + counted_offsets[statement], sizeof(count));
     }
-    return count != 0;
+    return count;
 }
 
 bool ls_session_shows_command(void)

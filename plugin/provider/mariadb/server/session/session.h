@@ -124,10 +124,13 @@ enum ls_counted {
     LS_COUNTED_COMMIT,
     LS_COUNTED_ROLLBACK,
     LS_COUNTED_SAVEPOINT,
+    LS_COUNTED_SELECT,
+    LS_COUNTED_SHOW_DEFINITION,
+    LS_COUNTED_SHOW_TABLE_STATUS,
     LS_COUNTED_KINDS
 };
-/* Whether this thread's session has begun such a statement, also in a stored program. True if that
- * is unknown. */
-bool ls_session_may_have_run(enum ls_counted statement);
+constexpr unsigned long LS_COUNT_UNKNOWN = ~0UL;
+/* Returns how many such statements this thread's session has begun, also in stored programs. */
+unsigned long ls_session_count(enum ls_counted statement);
 
 #endif
