@@ -27,6 +27,9 @@ if has_patches; then
     must on 1 "CREATE TABLE loose (id INT PRIMARY KEY, p INT) ENGINE=MyISAM; ALTER TABLE loose ADD FOREIGN KEY (p) REFERENCES parent (id) ON DELETE CASCADE"
     expect "  but not that of a session that cannot know of the conversion" on 2 "INSERT INTO loose VALUES (1, 99)"
 fi
+must on 1 "SET autocommit = 0; CREATE TABLE later (id INT PRIMARY KEY) ENGINE=MyISAM; ALTER TABLE later ADD v INT; INSERT INTO later (id) VALUES (1)"
+has_later() { [ "$(on 2 "SELECT id FROM later")" = 1 ]; }
+expect "DDL does not count as a COMMIT of its session" wait_until 20 has_later
 must on 1 "ALTER TABLE child ENGINE=InnoDB; DO 0"
 expect_same "ENGINE=InnoDB removes the label" "child 0 parent 1" "$(on 2 "SELECT TABLE_NAME, CREATE_OPTIONS LIKE '%avg_row_length%'
     FROM information_schema.TABLES WHERE TABLE_SCHEMA = 't' AND TABLE_NAME IN ('child', 'parent') ORDER BY 1" | xargs)"

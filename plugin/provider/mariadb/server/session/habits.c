@@ -6,6 +6,7 @@
 #include "plugin/provider/mariadb/server/abi/symbols.h"
 #include "plugin/provider/mariadb/server/session/client_socket.h"
 #include "plugin/provider/mariadb/server/session/description.h"
+#include "plugin/provider/mariadb/server/session/public_session.h"
 #include "plugin/provider/mariadb/server/session/session.h"
 #include "plugin/provider/mariadb/server/sql/guard_plugin.h"
 #include "plugin/provider/mariadb/server/sql/nested_sql.h"
@@ -106,6 +107,9 @@ void ls_habit_commit_for_session(void)
 /* A compound statement begins with BEGIN too, so the session shows whether one was meant. */
 void ls_habit_note_statement(const char *text, size_t len)
 {
+    if (ls_public_session_is_being_read()) {
+        return;
+    }
     const struct ls_lexer verb = ls_statement_of(text, len).at_verb;
 
     if (ls_server_has_begun() || ls_lexer_is(&verb, "COMMIT|SAVEPOINT")) {

@@ -199,6 +199,11 @@ void ls_public_session_end(void)
     is_open = false;
 }
 
+bool ls_public_session_is_being_read(void)
+{
+    return session.was_queried && !is_open;
+}
+
 const struct ls_public_session *ls_public_session(void)
 {
     return is_open ? &session : NULL;

@@ -35,6 +35,8 @@ bool ls_public_session_holds_no_lock(void);
 void ls_public_session_begin(const struct ls_statement *st, unsigned collation,
                              const wsrep_key_t *keys, size_t count);
 void ls_public_session_end(void);
+/* Whether the running statement is one of those queries, which can be a COMMIT. */
+bool ls_public_session_is_being_read(void);
 
 /* Returns what was read, or NULL outside those two calls. */
 const struct ls_public_session *ls_public_session(void);
