@@ -26,7 +26,7 @@ static void assert_splits(const char *text, const char *wanted)
             do {
                 taken += ls_client_script_feed(&script, text + taken, given - taken, given == len);
                 if (script.is_complete) {
-                    end += sprintf(end, "%" PRIu64 ":%s|", script.first_line, script.text);
+                    end += sprintf(end, "%" PRIu64 ":%.200s|", script.first_line, script.text);
                 }
             } while (script.is_complete);
         }
