@@ -102,6 +102,8 @@ def races(s: Script) -> Iterator[Step]:
             yield Step(i % NODES, f"UPDATE {ACCOUNTS} SET Priv = JSON_SET(Priv, '$.tag', {tag}, '$.at', NOW(6), '$.v', "
                        f"JSON_VALUE(Priv, '$.v') DIV 1 + 1) WHERE User = '{GRANTEE}' AND Host = '{SHARED}'",
                        s.family, False, "at_once", tag, [[ACCOUNTS, SHARED, COUNTER]], portable=True)
+    # The comparison awaits only a session whose last step waits.
+    yield from (Step(session, "DO 0", s.family, True) for session in range(NODES))
 
 
 def unrepeatable(s: Script) -> Iterator[Step]:
