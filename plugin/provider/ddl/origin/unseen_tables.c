@@ -8,6 +8,7 @@
 #include "wsrep/base/hash.h"
 #include "wsrep/os/thread.h"
 
+#include <limits.h>
 #include <string.h>
 
 constexpr size_t TABLES_KEPT = 1024;
@@ -47,5 +48,5 @@ bool ls_unseen_tables_have(const struct ls_table_name *t)
         has = tables[i] == entry;
     }
     ls_mutex_unlock(&lock);
-    return has && ls_session_count(LS_COUNTED_SELECT) != LS_COUNT_UNKNOWN;
+    return has && ls_session_count(LS_COUNTED_SELECT) != ULONG_MAX;
 }

@@ -11,6 +11,7 @@
 #include "plugin/sql/statement.h"
 
 #include <math.h>
+#include <limits.h>
 #include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -167,7 +168,7 @@ void ls_session_find(void)
 unsigned long ls_session_count(enum ls_counted statement)
 {
     const char *counters = ls_connection_counters(ls_server_connection());
-    unsigned long count = LS_COUNT_UNKNOWN;
+    unsigned long count = ULONG_MAX;
 
     if (counters != NULL && counted_offsets[statement] != 0) {
         memcpy(&count, counters + counted_offsets[statement], sizeof(count));

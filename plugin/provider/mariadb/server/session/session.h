@@ -129,8 +129,8 @@ enum ls_counted {
     LS_COUNTED_SHOW_TABLE_STATUS,
     LS_COUNTED_KINDS
 };
-constexpr unsigned long LS_COUNT_UNKNOWN = ~0UL;
-/* Returns how many such statements this thread's session has begun, also in stored programs. */
+/* Returns how many such statements this thread's session has begun, also in stored programs.
+ * ULONG_MAX: that is unknown. */
 unsigned long ls_session_count(enum ls_counted statement);
 
 #endif
