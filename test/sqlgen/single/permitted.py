@@ -7,22 +7,25 @@ from .trace import NODES, Point, Trace
 MANUAL = Path(__file__).resolve().parents[3] / "docs/reference/single-server.md"
 PERMITTED = {
     # servers.sh removes the causes of the first two, so that all that follows from them can be compared.
-    "Gaps": "`AUTO_INCREMENT` counts in steps while several nodes insert into a table. Without `cluster.transparent` "
-            "it always does, and so do sequences, unless `wsrep_auto_increment_control` is off.",
-    "Row order": "Parallel appliers can store the rows of a table without a primary key in another order. A statement "
-                 "that numbers them then sorts the table first, with a warning.",
-    "Converted tables": "A new MyISAM, Aria or MEMORY table becomes InnoDB, and behaves as InnoDB does.",
-    "Other engines": "Writes outside InnoDB are refused. With `cluster.other_engines=keep` their rows stay on the node "
-                     "that wrote them.",
-    "Unsafe statements": "A statement that would leave the nodes different gets error 1180 with the reason, and "
-                         "changes nothing.",
-    "Random defaults": "A new column with a default from `RAND()` copies the table, so the statement counts its rows "
-                       "as affected, and can warn about replicas.",
-    "Unsupported statements": "The server gives error 1235 for XA transactions, `CREATE TABLE ... SELECT` with system "
-                              "versioning, and sequences outside InnoDB. Without `cluster.transparent`, also for those "
-                              "with a cache but no `INCREMENT BY 0`.",
-    "The server's own state": "Variables, counters, statistics, plans, logs and the lists of sessions, plugins and "
-                              "system tables describe the node.",
+    "Gaps": "`AUTO_INCREMENT` counts in steps, such as 1, 4, 7, while several nodes insert into the same table. "
+            "Without `cluster.transparent`, ids and sequences always count in steps, unless "
+            "`wsrep_auto_increment_control` is off.",
+    "Row order": "Each node can store the rows of a table without a primary key in its own order. If an `ALTER TABLE` "
+                 "numbers those rows, the nodes then sort the table first, and the client gets a warning.",
+    "Converted tables": "Lockstep creates a new MyISAM, Aria or MEMORY table in InnoDB instead, so the table behaves "
+                        "as InnoDB does.",
+    "Other engines": "Lockstep refuses a write to a table outside InnoDB, except in the `mysql` schema and in the "
+                     "engines that `wsrep_mode` names. With `cluster.other_engines=keep` it accepts the write, but "
+                     "the rows stay on that one node.",
+    "Unsafe statements": "A statement that would leave the nodes with different data gets error 1180, and changes "
+                         "nothing. The error gives the reason.",
+    "Random defaults": "If you add a column whose default calls `RAND()`, the server copies the table. The statement "
+                       "therefore counts all rows as affected, and can give a warning about asynchronous replicas.",
+    "Unsupported statements": "The server gives error 1235 for XA transactions, for `CREATE TABLE ... SELECT` with "
+                              "system versioning, and for a sequence outside InnoDB. Without `cluster.transparent`, "
+                              "it also refuses a sequence that has a cache but not `INCREMENT BY 0`.",
+    "The server's own state": "Variables, counters, statistics, query plans and logs describe the node to which you "
+                              "are connected. So do the lists of sessions, plugins and system tables.",
 }
 OWN_STATE = re.compile(r"""
     ^(SET\s+STATEMENT\b.*?\bFOR\s+)?(EXPLAIN|DESC(RIBE)?\s+(EXTENDED|SELECT)|ANALYZE\s+(?!TABLE))
