@@ -13,12 +13,16 @@ without_read_wait
     built=$(dirname "$ARBITRATOR")
 }
 
+# The earlier releases have no patches for MariaDB 11.4 and 12.3.
+release_has_patches() { has_patches && [[ $(mariadbd --version) =~ Ver\ (10\.11|11\.8)\. ]]; }
+
 # use_release COMMIT: sets `released` to the folder of its programs, and `old` to the argument that starts a node on it.
 use_release() {
     must "$LS_ROOT/scripts/build-release" "$1"
     released=$LS_ROOT/build/releases/$1
     must install -m 644 "$released/liblockstep.so" "$LS_WORK/$1.so"
     old=--wsrep-provider=$LS_WORK/$1.so
+    release_has_patches || NODE_CNF+=$'\n'$(LOCKSTEP_SERVER_PATCHES=no unpatched_settings | grep -v ^plugin-dir)
 }
 
 # release_launch: starts the prepared nodes on that release, with the tables t.k and t.s.
@@ -64,8 +68,9 @@ swap() {
 
 # changes NODE: DDL, an account, and rows with a sequence and a generated column, from that node. Call it once after a swap.
 changes() {
-    local db=d$round
-    must sql "$1" "CREATE DATABASE $db; USE $db; CREATE USER $db IDENTIFIED BY 'secret'; CREATE SEQUENCE s;
+    local db=d$round step=
+    release_has_patches || step="INCREMENT BY 0" # such a node refuses a cached sequence with another step
+    must sql "$1" "CREATE DATABASE $db; USE $db; CREATE USER $db IDENTIFIED BY 'secret'; CREATE SEQUENCE s $step;
         CREATE TABLE r (id INT PRIMARY KEY DEFAULT NEXTVAL(s), at TIMESTAMP, k TEXT UNIQUE, d DATE AS (DATE(at)) STORED, q DOUBLE AS (id / 7) STORED);
         SET time_zone = '+09:00'; INSERT INTO r (at) VALUES ('2026-01-01 01:00:00'); ALTER TABLE r ADD n INT, ALGORITHM=COPY; CREATE VIEW v AS SELECT id FROM r"
     expect "node$1's changes reach all nodes" tables_equal "1 2 3" "$db.r" mysql.global_priv
