@@ -4,11 +4,15 @@
 #include <mysql/plugin.h>
 #include <mysql_version.h>
 
+#ifndef NAME
+#define NAME "handlerless"
+#endif
+
 static int version = MYSQL_VERSION_ID << 8;
 
 maria_declare_plugin(handlerless){
     .type = MYSQL_STORAGE_ENGINE_PLUGIN,
     .info = &version,
-    .name = "handlerless",
+    .name = NAME,
     .license = PLUGIN_LICENSE_GPL,
     .maturity = MariaDB_PLUGIN_MATURITY_STABLE} maria_declare_plugin_end;

@@ -8,6 +8,11 @@ node_options "cluster.transparent=yes"
 needs_patches "cluster.transparent"
 test_begin
 must with_plugin
+if [[ $(mariadbd --version) != *"Ver 11.4."* ]]; then # its pseudo engine must not need a stand-in, which this plugin directory lacks
+    must gcc -shared -fPIC -I/usr/include/mariadb/server -DNAME='"online_alter_log"' -o "$LS_WORK/plugins/alter_log.so" handlerless.c
+    must chmod a+rx "$LS_WORK/plugins/alter_log.so"
+    NODE_CNF+=$'\nplugin-load-add=alter_log'
+fi
 must cluster_start 1
 must sql 1 "CREATE DATABASE t; CREATE SEQUENCE t.s INCREMENT BY 50 CACHE 2"
 must backs_up 0 1
