@@ -16,6 +16,7 @@
 #define LEASE_US 10000000
 #define POLL_US 200000
 #define SWEEP_ROUNDS 5
+#define OWN_ATTEMPTS 50
 #define WHAT "update the job table"
 #define REMOVE "remove the copy"
 
@@ -116,8 +117,15 @@ static bool is_gone(const struct ls_alter_run *r, const json_t *row)
     return gone;
 }
 
-/* One attempt, whose result the next look at the row shows. A sealed job stays sealed. */
-static bool try_to_own(struct ls_alter_job *j, const json_t *row)
+struct watch {
+    int64_t owner, beat, since_us;
+    bool reported;
+    unsigned failures; /* of this run's attempts */
+};
+
+/* One attempt, whose result the next look at the row shows. A sealed job stays sealed. Error 1180
+ * can also be a refusal, which no attempt gets past. */
+static bool try_to_own(struct ls_alter_job *j, const json_t *row, struct watch *w)
 {
     struct ls_alter_run *r = j->run;
     struct ls_ctl_node *n = r->node;
@@ -136,14 +144,11 @@ static bool try_to_own(struct ls_alter_job *j, const json_t *row)
             r->db, r->job, me.text, ls_ctl_json_number(row, "owner", 0),
             ls_ctl_json_number(row, "beat", 0));
     }
-    return ok || ls_alter_conflicted(n) || ls_alter_undecided(n) ||
-           n->error_number == ER_DUP_ENTRY || ls_alter_failed(r, WHAT);
+    const bool may_pass =
+        ls_alter_conflicted(n) || ls_alter_undecided(n) || n->error_number == ER_DUP_ENTRY;
+    return ok || (may_pass && ++w->failures < OWN_ATTEMPTS ? ls_alter_sleep(r, POLL_US)
+                                                           : ls_alter_failed(r, WHAT));
 }
-
-struct watch {
-    int64_t owner, beat, since_us;
-    bool reported;
-};
 
 /* The row is another run's, or missing. */
 static bool contend(struct ls_alter_job *j, const json_t *row, struct watch *w)
@@ -152,10 +157,10 @@ static bool contend(struct ls_alter_job *j, const json_t *row, struct watch *w)
     int64_t owner = ls_ctl_json_number(row, "owner", 0), count = ls_ctl_json_number(row, "beat", 0);
 
     if (row == NULL || is_gone(r, row)) {
-        return try_to_own(j, row) && ls_alter_sleep(r, 0);
+        return try_to_own(j, row, w) && ls_alter_sleep(r, 0);
     }
     if (owner != w->owner) {
-        *w = (struct watch){owner, count, ls_clock_us(), w->reported};
+        *w = (struct watch){owner, count, ls_clock_us(), w->reported, w->failures};
     } else if (count != w->beat) {
         return REFUSE(r,
                       "another lockstepctl alter is working on it, as %s in connection %s of "
@@ -169,7 +174,7 @@ static bool contend(struct ls_alter_job *j, const json_t *row, struct watch *w)
         ls_ctl_warn("the earlier run on %s does not respond; taking over after %d s",
                     ls_ctl_json_get(row, "node"), LEASE_US / 1000000);
     }
-    return (silent_us < LEASE_US || try_to_own(j, row)) && ls_alter_sleep(r, POLL_US);
+    return (silent_us < LEASE_US || try_to_own(j, row, w)) && ls_alter_sleep(r, POLL_US);
 }
 
 static bool take_record(struct ls_alter_job *j, const json_t *row)
@@ -353,7 +358,7 @@ static bool sweep_triggers(struct ls_alter_job *j)
  * So each node empties the old table by itself first, if it can. */
 static bool empty_old_table(struct ls_alter_run *r, void *ctx)
 {
-    if (!ls_ctl_exec(r->node, "SET SESSION wsrep_on=OFF, sql_log_bin=OFF")) {
+    if (!ls_alter_stop_replicating(r)) {
         return true;
     }
     (void)ls_ctl_exec(r->node, "TRUNCATE TABLE `%s`.`%s` WAIT 2", r->db, r->names.old);

@@ -40,7 +40,7 @@ static bool drop_abandoned(struct ls_alter_run *r)
 
 static bool tidy_node(struct ls_alter_run *r, void *ctx)
 {
-    if (!ls_ctl_exec(r->node, "SET SESSION wsrep_on=OFF, sql_log_bin=OFF")) {
+    if (!ls_alter_stop_replicating(r)) {
         return true; /* the account is another one there */
     }
     bool ok = drop_abandoned(r);
@@ -148,7 +148,7 @@ bool ls_alter_plan_try(struct ls_alter_run *r, struct ls_alter_plan *plan)
     }
     plan->ahead = ls_alter_ahead_begin(r, &plan->original);
     snprintf(name, sizeof(name), "%s_try%lu", r->prefix, r->session);
-    plan->super = ls_ctl_exec(n, "SET SESSION wsrep_on=OFF, sql_log_bin=OFF");
+    plan->super = ls_alter_stop_replicating(r);
     if (!plan->super && n->error_number != ER_SPECIFIC_ACCESS_DENIED_ERROR) {
         return ls_alter_failed(r, WHAT);
     }

@@ -136,6 +136,15 @@ bool ls_alter_number(struct ls_alter_run *r, int64_t *out, const char *what, con
     return ok;
 }
 
+/* From MariaDB 11.4 on, a connection can never replicate if it has set up its binary log's cache
+ * under wsrep_on=OFF. A consistent snapshot sets that up, and writes nothing. */
+bool ls_alter_stop_replicating(struct ls_alter_run *r)
+{
+    return ls_ctl_exec(r->node, "START TRANSACTION WITH CONSISTENT SNAPSHOT") &&
+           ls_ctl_exec(r->node, "COMMIT AND NO CHAIN NO RELEASE") &&
+           ls_ctl_exec(r->node, "SET SESSION wsrep_on=OFF, sql_log_bin=OFF");
+}
+
 bool ls_alter_replicate_again(struct ls_alter_run *r, const char *what)
 {
     if (!ls_alter_exec(r, what, "SET SESSION wsrep_on=ON, sql_log_bin=ON")) {

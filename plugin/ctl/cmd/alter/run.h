@@ -78,7 +78,10 @@ json_t *ls_alter_rows(struct ls_alter_run *r, const char *what, const char *fmt,
 /* The column `n` of the first row; 0 without a row. */
 bool ls_alter_number(struct ls_alter_run *r, int64_t *out, const char *what, const char *fmt, ...)
     LS_CTL_PRINTF(4, 5);
-/* Ends "SET SESSION wsrep_on=OFF, sql_log_bin=OFF", or else the connection. */
+/* Keeps the next statements on this node. False: the node's error says why, as a missing privilege.
+ */
+bool ls_alter_stop_replicating(struct ls_alter_run *r);
+/* Ends that, or else the connection. */
 bool ls_alter_replicate_again(struct ls_alter_run *r, const char *what);
 /* Waits until the node has applied everything that was committed before. */
 bool ls_alter_catch_up(struct ls_alter_run *r);
