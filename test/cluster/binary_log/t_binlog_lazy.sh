@@ -64,7 +64,7 @@ all_go() {
                 case $times in
                 0)
                     expect "$how: what is missing is its end, after a power cut" [ "$how $pieces" = "power 1" ]
-                    [ $n = 2 ] || expect "$how: node$n warns of that" log_says $n "A power cut may have taken the end of the binary log"
+                    [ $n = 2 ] || ! has_patches || expect "$how: node$n warns of that" log_says $n "A power cut may have taken the end of the binary log"
                     ;;
                 1) ;;
                 *) expect "$how: nothing is there more often" false ;;

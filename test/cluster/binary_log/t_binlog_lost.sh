@@ -3,6 +3,7 @@
 # shellcheck shell=bash source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
 . "$(dirname "$0")/binlog.sh"
+needs_patches "binary log that is ahead of InnoDB"
 test_begin
 NODE_OPTIONS="cluster.guarantees=galera"
 NODE_CNF="$BINLOG_CNF

@@ -4,6 +4,7 @@
 . "$(dirname "$0")/lib.sh"
 . "$(dirname "$0")/binlog.sh"
 NODE_OPTIONS="cluster.managed=no" # no commit may sync InnoDB
+needs_patches "binary log that is ahead of InnoDB"
 test_begin
 NODE_CNF=$BINLOG_CNF
 must cluster_start 3

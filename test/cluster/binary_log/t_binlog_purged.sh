@@ -5,6 +5,7 @@
 . "$(dirname "$0")/binlog.sh"
 # shellcheck source=test/cluster/ctl.sh
 . "$(dirname "$0")/ctl.sh"
+needs_patches "binary log that is ahead of InnoDB"
 test_begin
 NODE_CNF="$BINLOG_CNF
 sync-binlog=1

@@ -18,7 +18,7 @@ until grep -qs "SST received:" "$(node_log 2)"; do
     sleep 0.01
 done
 must kill -STOP "$(node_pid 2)"
-expect_same "the joiner has stored the domain" 7 "$(cut -d : -f 2 "$(node_dir 2)/data/lockstep-gtid-domain.dat")"
+! has_patches || expect_same "the joiner has stored the domain" 7 "$(cut -d : -f 2 "$(node_dir 2)/data/lockstep-gtid-domain.dat")"
 for i in 1 2; do node_kill $i; done
 for i in 1 2; do node_launch $i; done
 for i in 1 2; do must node_wait $i 180; done

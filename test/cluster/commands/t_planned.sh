@@ -64,7 +64,7 @@ for to in 2 3; do
     [ -n "${EXAMPLE:-}" ] || expect "and gets the new sessions" wait_until 10 uses "node$to"
 done
 expect "a transaction that was open on the first writer commits" wait "$long"
-[ -n "${EXAMPLE:-}" ] || expect "a pool's idle connection to it is closed" eval "session pool 'DO 1' | grep -q ERROR"
+[ -n "${EXAMPLE:-}" ] || ! has_patches || expect "a pool's idle connection to it is closed" eval "session pool 'DO 1' | grep -q ERROR"
 session_close pool
 
 say "  restart on all nodes at once"

@@ -23,6 +23,7 @@ must sql 1 "CREATE DATABASE odd; USE odd; CREATE TABLE selected (k VARCHAR(8) PR
     /*M!110800 INSERT INTO near VALUES ('a ', VEC_FromText('[1]')) */"
 for i in 1 2; do expect "node$i has read every definition" eval "! log_says $i 'Cannot read the definition'"; done
 
+has_patches || exit 0 # there the table does not stay open, so it cannot be written without its file
 must sql 1 "CREATE DATABASE t; CREATE TABLE t.hidden (k VARCHAR(8) PRIMARY KEY)"
 must tables_equal "1 2" t.hidden
 must chmod 0 "$(node_dir 2)/data/t/hidden.frm"

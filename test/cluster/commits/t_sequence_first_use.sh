@@ -2,6 +2,7 @@
 # shellcheck shell=bash source=test/cluster/transparent.sh
 . "$(dirname "$0")/transparent.sh"
 without_switch
+needs_patches "way to commit such a write; it refuses it, as the test unpatched shows"
 test_begin
 must with_plugin
 must cluster_start 2
