@@ -21,7 +21,7 @@ expect "a stalled node shuts down" node_stop 2
 expect "  in order" log_adds 2 "Shutdown complete"
 must enlarge 2
 must node_start 2
-expect "  and needs no SST" came_back_by_ist 2
+! has_patches || expect "  and needs no SST" came_back_by_ist 2
 expect "  and has all rows" tables_equal "1 2 3" t.b t.k
 
 run_short "INSERT INTO t.b VALUES (2, $LARGE)" 2

@@ -40,8 +40,10 @@ expect "max_statement_time ends no fragment" all_see 20000 "SELECT COUNT(*) FROM
 must sql 1 "DELETE FROM t.p"
 expect "  and no other write-set" all_see 0 "SELECT COUNT(*) FROM t.c"
 
-must sql 1 "INSERT INTO t.g (id) VALUES (100000)"
-expect "max_allowed_packet changes no generated column" all_see 100000 "SELECT n FROM t.g"
+if has_patches; then # without them it does, as docs/reference/patches.md says
+    must sql 1 "INSERT INTO t.g (id) VALUES (100000)"
+    expect "max_allowed_packet changes no generated column" all_see 100000 "SELECT n FROM t.g"
+fi
 
 sleeps() { unlimited "$1" "SHOW PROCESSLIST" | grep "DO SLEEP" >/dev/null; }
 lockers=()

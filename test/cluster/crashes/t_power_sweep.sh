@@ -6,6 +6,7 @@
 #   SWEEP_SEED    repeats the choices of a run (1)
 # shellcheck source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
+has_patches || : "${SWEEP:=alter_table.instant create_user truncate}" # such a node refuses the cases on MyISAM and Aria
 : "${SWEEP:=3}" "${SWEEP_SEED:=1}"
 CUTS=(all.now all.later one.now one.later)
 MODEL=4

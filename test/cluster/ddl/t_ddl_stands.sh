@@ -15,15 +15,15 @@ set_mode() { chmod "$1" "$(node_dir 2)/data/t" "$(node_dir 3)/data/t"; }
 has_failed() { log_adds "$1" "It is applied again|Leaving cluster|a majority has the same error"; }
 everywhere() { local i && for i in 1 2 3; do sql_within 60 $i "SET wsrep_sync_wait = 15; USE t; $1" 2>&1; done | xargs -d '\n'; }
 count() { echo "SELECT COUNT(*) FROM information_schema.$1 WHERE TABLE_SCHEMA = 't' AND $2"; }
-is_out() { [ "$(status "$1" wsrep_local_state_comment)" = Inconsistent ]; }
+waits() { log_says "$1" "cannot be applied yet"; }
 
 if [ "${PATCHES:-}" = no ]; then
     must set_mode a-w
     expect "TRUNCATE gets its OK" sql 1 "TRUNCATE t.full"
-    expect "  the nodes that fail it leave" wait_until 30 eval 'is_out 2 && is_out 3'
+    expect "  the nodes that could not execute it wait" wait_until 30 eval 'waits 2 && waits 3'
     must set_mode u+w
-    expect "  and its origin goes on" wait_until 30 sql 1 "INSERT INTO beat.b VALUES ()"
-    expect_same "  without the row" 0 "$(sql 1 "SELECT COUNT(*) FROM t.full")"
+    expect_same "  and then it takes effect on all nodes" "0 0 0" "$(everywhere "SELECT COUNT(*) FROM full")"
+    expect "no node has left" cluster_has_size 1 3
     exit 0
 fi
 

@@ -2,6 +2,7 @@
 # shellcheck shell=bash source=test/cluster/prevent.sh
 . "$(dirname "$0")/prevent.sh"
 other_engines keep
+needs_patches "way to replicate these statements"
 test_begin
 must cluster_prepare 2
 must node_start 1 --wsrep-new-cluster

@@ -5,6 +5,8 @@ test_begin
 must cluster_start 2
 must sql 1 "CREATE DATABASE t"
 on_both() { values_are '=' "$2 $2" "$(run 1 "SET wsrep_sync_wait = 15; $1") $(run 2 "SET wsrep_sync_wait = 15; $1")"; }
+shared=
+has_patches || shared="LOCK=SHARED" # from MariaDB 11.2 on, such a node refuses an online copy of partitions
 fails_with() { run 1 "$2" 2>&1 | grep -q "^ERROR $1 "; }
 
 must run 1 "CREATE TABLE body (id INT PRIMARY KEY, n INT, b TEXT) WITH SYSTEM VERSIONING; INSERT INTO body VALUES (1, 0, 'text')"
@@ -18,7 +20,7 @@ must run 1 "CREATE TABLE past (id INT PRIMARY KEY, n INT) WITH SYSTEM VERSIONING
     INSERT INTO past VALUES (1, 0), (2, 0), (3, 0); UPDATE past SET n = 1; UPDATE past SET n = 2"
 expect "DELETE HISTORY is refused for partitions with a LIMIT" is_refused 1 "DELETE HISTORY FROM past" "SYSTEM_TIME INTERVAL"
 expect "  and changes no node" on_both "SELECT COUNT(*) FROM past FOR SYSTEM_TIME ALL" 9
-must run 1 "ALTER TABLE past PARTITION BY SYSTEM_TIME INTERVAL 1 HOUR PARTITIONS 4; DELETE HISTORY FROM past"
+must run 1 "ALTER TABLE past $shared PARTITION BY SYSTEM_TIME INTERVAL 1 HOUR PARTITIONS 4; DELETE HISTORY FROM past"
 expect "  but works by INTERVAL" on_both "SELECT COUNT(*) FROM past FOR SYSTEM_TIME ALL" 3
 
 # Two writers overlap on node1, whose first partition is then full for the second. On node2 that one comes first.
@@ -35,7 +37,7 @@ for clause in "TRUNCATE PARTITION p0" "DROP PARTITION p0" "EXCHANGE PARTITION p1
     expect "  so $clause is refused" is_refused 1 "ALTER TABLE kept $clause" "SYSTEM_TIME INTERVAL"
 done
 expect "  and all versions are equal" on_both "SELECT COUNT(*) FROM kept FOR SYSTEM_TIME ALL" 7
-must run 1 "ALTER TABLE kept ADD PARTITION PARTITIONS 1; ALTER TABLE kept PARTITION BY SYSTEM_TIME INTERVAL 1 YEAR PARTITIONS 4; ALTER TABLE kept DROP PARTITION p0"
+must run 1 "ALTER TABLE kept ADD PARTITION PARTITIONS 1; ALTER TABLE kept $shared PARTITION BY SYSTEM_TIME INTERVAL 1 YEAR PARTITIONS 4; ALTER TABLE kept DROP PARTITION p0"
 expect "  but a partition by INTERVAL can be dropped" on_both "SELECT COUNT(*) FROM kept FOR SYSTEM_TIME ALL" 4
 
 must run 1 "CREATE TABLE p (a INT, id INT, w BLOB, PRIMARY KEY (a, id), UNIQUE (w) USING HASH); CREATE TABLE lone LIKE p;
