@@ -16,7 +16,7 @@ must tables_equal "1 2 3" t.r
 runs() { sql "$1" "SHOW FULL PROCESSLIST" | grep -qF "$2"; }
 
 slow 1 2 3
-sql 1 "ALTER TABLE t.m ADD KEY (v), ALGORITHM=COPY" &
+sql 1 "ALTER TABLE t.m ADD KEY (v), ALGORITHM=COPY$(has_patches || echo ", LOCK=SHARED")" &
 alter=$!
 for i in 1 2 3; do must wait_until 60 runs $i "ALTER TABLE t.m"; done
 sql 1 "UPDATE t.r SET v = 1" &

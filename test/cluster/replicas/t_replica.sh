@@ -17,7 +17,7 @@ expect_same "it is a member without weight" "3 2" "$(status 1 wsrep_cluster_size
 expect_same "wsrep_sync_wait reads the last commit" 1 "$(rows 3 t.other)"
 before=$(status 1 wsrep_last_committed)
 for statement in "INSERT INTO t.other VALUES ('b')" "BEGIN; DELETE FROM t.other; COMMIT" "SELECT NEXTVAL(t.s)" \
-    "SET $(fragments_of 1); BEGIN; INSERT INTO t.other VALUES ('c')" "CREATE TABLE t.new (i INT PRIMARY KEY)" \
+    "SET $(fragments_of 1); BEGIN; INSERT INTO t.other VALUES ('c')$(has_patches || echo '; COMMIT')" "CREATE TABLE t.new (i INT PRIMARY KEY)" \
     "CREATE TABLE t.new (k VARCHAR(40) PRIMARY KEY) SELECT k FROM t.other" "TRUNCATE t.other" "CREATE USER someone" "DROP DATABASE t"; do
     expect "root cannot run $statement" takes_no 3 "$statement"
 done
