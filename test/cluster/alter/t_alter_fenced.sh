@@ -56,6 +56,8 @@ expect "and the JSON says so" ctl_json 'j["method"] == "fenced" and j["changed"]
 expect "a partitioned table without relatives" ctl_exits 0 1 alter t.parts "ADD INDEX by_n (n)" --json
 expect "is copied instead" ctl_json 'j["method"] == "copy" and j["changed"] and not j["blocks_writes"]'
 expect "and keeps its partitions" defined 3 t.parts "by_n.*PARTITION BY HASH"
+expect "its partitions can be changed by a copy" ctl_exits 0 1 alter t.parts "PARTITION BY HASH (id) PARTITIONS 3" --method=copy
+expect "and by a plain statement" ctl_exits 0 1 alter t.parts "PARTITION BY HASH (id) PARTITIONS 2" --method=fenced
 must sql 1 "SET GLOBAL wsrep_provider_options = 'ddl.build_ahead=yes'"
 expect "numbers for a table without a key" ctl_exits 0 1 alter t.keyless "ADD id INT AUTO_INCREMENT PRIMARY KEY" --dry-run
 expect "block writes" ctl_said "It blocks all writes on all nodes"

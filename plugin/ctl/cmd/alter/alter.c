@@ -365,6 +365,9 @@ static bool write_statement(struct ls_alter_run *r, const struct ls_alter_plan *
      * fail, for no gain. */
     if (p->method == LS_ALTER_BY_ONLINE && p->ahead.in_place && p->ahead.obstacle == NULL) {
         ls_ctl_buf_add(sql, "ALGORITHM=INPLACE, LOCK=NONE, ");
+    } else if (ls_alter_plan_is_plain(p) && p->ahead.obstacle != NULL &&
+               strstr(p->original.definition, "\n PARTITION BY ") != NULL) {
+        ls_ctl_buf_add(sql, "%s", ls_alter_change_lock(&r->change)); /* all writes wait anyway */
     }
     ls_alter_settings_add_clauses(r, sql);
     if (!ls_alter_plan_is_plain(p)) {

@@ -228,6 +228,14 @@ enum ls_alter_reading ls_alter_change_read(const char *text, struct ls_alter_cha
     return *why == NULL ? read_clauses(all, c, why) : LS_ALTER_INVALID;
 }
 
+const char *ls_alter_change_lock(const struct ls_alter_change *c)
+{
+    const struct ls_lexer first = ls_lexer_of(ls_ctl_buf_text(&c->text));
+
+    return ls_lexer_is(&first, "PARTITION BY|REMOVE PARTITIONING") ? "LOCK=SHARED "
+                                                                   : "LOCK=SHARED, ";
+}
+
 void ls_alter_change_free(struct ls_alter_change *c)
 {
     ls_ctl_buf_free(&c->text);

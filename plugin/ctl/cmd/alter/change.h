@@ -24,6 +24,9 @@ enum ls_alter_reading { LS_ALTER_READ, LS_ALTER_INVALID, LS_ALTER_UNSUPPORTED };
 /* *why is static text, unless the result is LS_ALTER_READ. Free the change in any case. */
 enum ls_alter_reading ls_alter_change_read(const char *text, struct ls_alter_change *c,
                                            const char **why);
+/* Returns what must stand before its clauses to keep writers out. From MariaDB 11.2 on, a node
+ * without patches demands that for a partitioned table. */
+const char *ls_alter_change_lock(const struct ls_alter_change *c);
 void ls_alter_change_free(struct ls_alter_change *c);
 
 #endif

@@ -521,6 +521,7 @@ static bool apply_change(struct ls_alter_run *r, const char *what)
     ls_ctl_buf_add(&sql, "SET STATEMENT ");
     ls_alter_settings_add_for_appliers(r, &sql);
     ls_ctl_buf_sql(&sql, " FOR ALTER TABLE `%s`.`%s` ", r->db, r->names.shadow);
+    ls_ctl_buf_add(&sql, "%s", ls_alter_change_lock(&r->change));
     ls_alter_settings_add_clauses(r, &sql);
     return ls_ctl_exec(r->node, "%s", sql.text) || ls_alter_failed(r, what);
 }
@@ -598,7 +599,7 @@ static bool carry_counter(struct ls_alter_run *r)
            (read_counter(r, r->table, &original) && read_counter(r, r->names.shadow, &shadow) &&
             (shadow == 0 || shadow >= original ||
              ls_alter_exec(r, "set the AUTO_INCREMENT counter",
-                           "ALTER TABLE `%s`.`%s` AUTO_INCREMENT = %" PRIu64, r->db,
+                           "ALTER TABLE `%s`.`%s` LOCK=SHARED, AUTO_INCREMENT = %" PRIu64, r->db,
                            r->names.shadow, original)));
 }
 
