@@ -338,7 +338,11 @@ void ls_blueprint_free(struct ls_blueprint *b)
 
 /* ---- creating ---- */
 
-#define KEY_NAMES "REFERENTIAL_CONSTRAINTS WHERE CONSTRAINT_SCHEMA = DATABASE() AND CONSTRAINT_NAME"
+/* From MariaDB 12.1 on, each table numbers its keys from 1. Other names stay unique, as a member of
+ * an older series needs them. */
+#define KEY_NAMES                                                                                  \
+    "REFERENTIAL_CONSTRAINTS WHERE CONSTRAINT_SCHEMA = DATABASE() "                                \
+    "/*M!120100 AND CONSTRAINT_NAME NOT REGEXP '^[0-9]+$' */ AND CONSTRAINT_NAME"
 #define TRIGGER_NAMES "TRIGGERS WHERE TRIGGER_SCHEMA = DATABASE() AND TRIGGER_NAME"
 
 /* Sets the part's new_name. For the table `old`, orders_ibfk_1 becomes old_ibfk_1, and audit
