@@ -66,6 +66,8 @@ template <typename Method> INLINE long slot(Method method)
 HAS_MEMBER(restart_from_parser)
 HAS_MEMBER(value_type)
 HAS_MEMBER(is_unsigned)
+HAS_MEMBER(m_thd)
+class Item_trigger_type_of_statement; // only MariaDB 12 defines it
 #define AT_IF_ANY(type, member) at_##member<type>(0)
 
 INLINE void check_row()
@@ -85,6 +87,13 @@ INLINE void check_row()
     ROW(scans_to_range, DISTANCE(read_first_row, read_range_first));
     ROW(client_flag_to_retries, AT(THD, wsrep_retry_counter) - AT(THD, wsrep_client_thread));
     ROW(announce_slot, WORD(PSI_v1, get_thread_statement_locker));
+    ROW(trigger_test_connection_at, AT_IF_ANY(Item_trigger_type_of_statement, m_thd));
+#if MYSQL_VERSION_ID >= 120000
+    ROW(read_only_for_all, READONLY_NO_LOCK_NO_ADMIN);
+    ROW(read_only_for_all, READONLY_NO_LOCK + 1);
+#else
+    ROW(read_only_for_all, sizeof(opt_readonly) - sizeof(bool));
+#endif
     ROW(sequence.increment, AT(SEQUENCE, increment));
     ROW(sequence.cache, AT(SEQUENCE, cache));
     ROW(sequence.round, AT(SEQUENCE, round));

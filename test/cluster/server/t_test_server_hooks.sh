@@ -9,6 +9,7 @@ is_known_build || test_skip "the self-check would notice such a hook first"
 must "$LS_ROOT/scripts/check-hooks" --list >"$LS_WORK/hooks"
 while read -r name function check; do
     [[ " ${HOOKS:-$name} " = *" $name "* ]] || continue
+    [ "$name" != trigger-event ] || continue # no known build has its class; series_features tests it
     must "$LS_ROOT/test/cluster/other_server.py" "$PROVIDER" "$LS_WORK/without.so" feign "$function"
     expect "$check fails without $name" tests 1 --provider="$LS_WORK/without.so" --json --only="$check" --wait=15s </dev/null
     expect "  $(grep -o '"detail": "[^"]*"' "$LS_WORK/ctl.out")" ctl_json "j['guarantees'][0]['behaviour'] == 'fails'"

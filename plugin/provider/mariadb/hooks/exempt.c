@@ -8,6 +8,7 @@
 #include "plugin/provider/mariadb/server/abi/slot_table.h"
 #include "plugin/provider/mariadb/server/abi/symbols.h"
 #include "plugin/provider/mariadb/server/applier/applier_limits.h"
+#include "plugin/provider/mariadb/server/applier/read_only_level.h"
 #include "plugin/provider/mariadb/server/applier/skipping_mode.h"
 #include "plugin/provider/mariadb/server/durability/innodb.h"
 #include "plugin/provider/mariadb/server/locks/table_locks.h"
@@ -225,6 +226,7 @@ void ls_exempt_origin(const struct ls_innodb *innodb)
     }
     (void)forget_timeout(connection);
     lift_limits(connection, false);
+    ls_read_only_level_lower();
     saved.row_wait = ls_innodb_lock_wait(innodb);
     if (saved.row_wait != NULL) {
         saved.row_wait_seconds = *saved.row_wait;
@@ -345,6 +347,7 @@ void ls_exempt_applier(const void *events, size_t size)
     }
     ls_applier_limits_lift();
     lift_limits(connection, true);
+    ls_read_only_level_lower();
     if (ls_rewrite_read(events, size, &query)) {
         if (ls_sql_is_on_proxies(&query.text)) {
             forget_user(connection);
@@ -365,6 +368,7 @@ void ls_exempt_rows(void)
     }
     ls_applier_limits_lift();
     ls_skipping_mode_refuse();
+    ls_read_only_level_lower();
 }
 
 bool ls_exempt_commit_begin(void *connection)

@@ -27,6 +27,7 @@
 #include "plugin/provider/mariadb/hooks/sync_callback.h"
 #include "plugin/provider/mariadb/hooks/table_build.h"
 #include "plugin/provider/mariadb/hooks/tc_log.h"
+#include "plugin/provider/mariadb/hooks/trigger_event.h"
 #include "plugin/provider/mariadb/server/abi/patches.h"
 #include "plugin/provider/mariadb/server/abi/symbols.h"
 #include "plugin/provider/mariadb/server/durability/innodb.h"
@@ -290,6 +291,15 @@ static const struct hook hooks[] = {
      .verified = "The series' row has the slot, and the wrapper acts only if its first argument "
                  "lies in the connection",
      .check = "waits"},
+    {.name = "trigger-event",
+     .install = ls_hook_trigger_event,
+     .stage = LS_HOOKS_AT_INIT,
+     .set = 0,
+     .purpose =
+         "Lets `INSERTING`, `UPDATING` and `DELETING` ask the connection that runs the trigger",
+     .verified = "Exactly one slot of the exported virtual table has that exported function, and "
+                 "each item has the known values around its connection",
+     .check = "triggers"},
     {.name = "redo-write",
      .install = ls_hook_redo_write,
      .stage = LS_HOOKS_ENGINES_UP,

@@ -39,8 +39,10 @@ struct ls_series {
     size_t create_table_engine_at; /* the name of its storage engine, in a Sql_cmd_create_table */
     ptrdiff_t scans_to_range;  /* in a handler's virtual table, from after_scans to read_range */
     ptrdiff_t block_size_word; /* where my_malloc() keeps the size of a block */
-    size_t client_flag_to_retries; /* in a THD, the bytes up to wsrep_retry_counter */
-    size_t announce_slot;          /* of get_thread_statement_locker, in a PSI_v1 */
+    size_t client_flag_to_retries;     /* in a THD, the bytes up to wsrep_retry_counter */
+    size_t announce_slot;              /* of get_thread_statement_locker, in a PSI_v1 */
+    size_t trigger_test_connection_at; /* in the item of INSERTING; 0: there is no such item */
+    unsigned long read_only_for_all;   /* NO_LOCK_NO_ADMIN, after NO_LOCK; 0: there are no levels */
     struct ls_sequence_layout sequence;
     /* An applier reads the columns that an event lacks before it computes an indexed one. */
     bool completes_virtual_columns;
@@ -163,6 +165,8 @@ static const struct ls_series ls_series_table[] = {
      .block_size_word = -3,
      .client_flag_to_retries = 253,
      .announce_slot = 75,
+     .trigger_test_connection_at = 136,
+     .read_only_for_all = 3,
      .sequence = {.increment = 80,
                   .cache = 88,
                   .round = 96,

@@ -23,6 +23,7 @@
     X(RELEASE_LOCK, "Item_func_release_lock::val_int")                                             \
     X(IS_FREE_LOCK, "Item_func_is_free_lock::val_int")                                             \
     X(IS_USED_LOCK, "Item_func_is_used_lock::val_int")                                             \
+    X(TRIGGER_EVENT, "Item_trigger_type_of_statement::val_bool")                                   \
     X(LOAD_JOB, "Event_job_data::load_from_row")                                                   \
     X(JOB_CONTEXT, "Event_creation_ctx::create_backup_ctx")                                        \
     X(LOCK_WEIGHT, "MDL_ticket::get_deadlock_weight")                                              \

@@ -74,6 +74,8 @@ typedef void ls_server_error_handler(unsigned code, const char *text, unsigned l
     FN(LS_FOR_SAFETY, clean_statement, "_ZN18Prepared_statement12cleanup_stmtEb", bool,            \
        void *statement, bool ends_settings)                                                        \
     VAR(0, instruments, "PSI_server", void **const)                                                \
+    VAR(0, trigger_test_table, "_ZTV30Item_trigger_type_of_statement", const void)                 \
+    FN(0, tests_event, "_ZN30Item_trigger_type_of_statement8val_boolEv", bool, void *item)         \
     VAR(LS_FOR_SAFETY, client_service_table, "_ZTV20Wsrep_client_service", const void)             \
     FN(LS_FOR_SAFETY, roll_back_client, "_ZN20Wsrep_client_service11bf_rollbackEv", int,           \
        void *service)                                                                              \
@@ -436,6 +438,7 @@ typedef void ls_server_error_handler(unsigned code, const char *text, unsigned l
     VAR(LS_FOR_SAFETY, gtid_counter, "wsrep_gtid_server", void)                                    \
     VAR(LS_FOR_SAFETY, gtid_mode, "wsrep_gtid_mode", const volatile char)                          \
     VAR(LS_FOR_SAFETY, read_only, "read_only", const volatile char)                                \
+    VAR(0, enforced_read_only, "opt_readonly", const volatile char)                                \
     /* the writer has the lowest wsrep_local_index */                                              \
     VAR(0, local_index, "wsrep_local_index", const volatile long)                                  \
     FN(0, add_status, "_Z15add_status_varsP17st_mysql_show_var", int, void *list)                  \
