@@ -20,6 +20,7 @@ log_mark 2
 expect "a stalled node shuts down" node_stop 2
 expect "  in order" log_adds 2 "Shutdown complete"
 must enlarge 2
+has_patches || must unlink_caches 1 2 3 # such a node needs an SST now
 must node_start 2
 ! has_patches || expect "  and needs no SST" came_back_by_ist 2
 expect "  and has all rows" tables_equal "1 2 3" t.b t.k

@@ -10,8 +10,8 @@
 #include "plugin/server/constants.h"
 #include "plugin/sql/statement.h"
 
-#include <math.h>
 #include <limits.h>
+#include <math.h>
 #include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
