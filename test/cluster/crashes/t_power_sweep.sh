@@ -14,6 +14,7 @@ other_engines keep
 test_begin
 must mkdir "$LS_WORK/plugins"
 must cp -s /usr/lib/mysql/plugin/*.so "$LS_WORK/plugins"
+has_patches || must install -m 644 "$(installed_plugins)/lockstep_status.so" "$LS_WORK/plugins"
 must gcc -shared -fPIC -o "$LS_WORK/plugins/udf.so" udf.c
 printf '100\t1\n101\t2\n' >"$LS_WORK/rows"
 NODE_CNF="plugin-dir=$LS_WORK/plugins
