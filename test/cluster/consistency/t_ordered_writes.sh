@@ -66,7 +66,9 @@ must sql 1 "DELETE FROM t.i; GRANT SELECT ON t.i TO u@h"
 expect "a transaction with writes refuses it" fails "1180 .*COMMIT first" "BEGIN; INSERT INTO i VALUES (1); CALL p('i'); ROLLBACK;
     BEGIN; INSERT INTO i VALUES (2); CALL p('i'); COMMIT"
 has 2 "SELECT * FROM i"
+echo h >"$LS_WORK/hosts"
 for statement in "$grant VALUES ('h', 'u', UUID())" "$grant VALUES ('h', 'u', @@port)" "$grant VALUES ('h', 'u', f())" "SELECT writes()" \
+    "LOAD DATA LOCAL INFILE '$LS_WORK/hosts' INTO TABLE mysql.db (Host)" \
     "DELETE FROM mysql.db LIMIT 1" "$grant SELECT 'h', 'u', ID FROM information_schema.PROCESSLIST" "$grant SELECT 'h', 'u', db_name FROM mysql.table_stats" \
     "UPDATE mysql.db, i SET Db = 'x', id = 3 WHERE Db = 'i'" "BEGIN; DO (SELECT COUNT(*) FROM i); $grant SELECT 'h', 'u', id FROM i" \
     "LOCK TABLES mysql.db WRITE; SELECT writes()" "UPDATE mysql.event SET status = 'ENABLED'" \
