@@ -15,7 +15,7 @@ static bool is_event(uint32_t number)
     return number >= 1 && number <= 3;
 }
 
-/* The connection lies between a value of 0 and the event. A release that has mended the fault may
+/* The connection lies between a value of 0 and the event. A release that has fixed the fault may
  * lack it, and have the event in its place. */
 static bool tests_event(void *item)
 {
