@@ -18,6 +18,8 @@ from sqlclient import Connection
 
 COLUMNS = "(id INT AUTO_INCREMENT PRIMARY KEY, k INT NOT NULL, c CHAR(120) NOT NULL, KEY (k))"
 DUMPED_TABLES = 10
+CATCH_UP_SECONDS = 60
+POLL_SECONDS = 0.002
 
 
 class Done(NamedTuple):
@@ -62,11 +64,6 @@ class Work:
         return db
 
     def run(self, nodes: list[Connection], seconds: float) -> Done:
-        """`nodes` have wsrep_sync_wait=15."""
-        def catch_up() -> None:
-            for node in nodes:
-                node.execute("SHOW CREATE DATABASE work")  # a query would count as a reading client
-
         def client(db: Connection) -> list[float]:
             times = [time.monotonic()]
             while len(times) == 1 or times[-1] < begin + seconds:
@@ -77,21 +74,29 @@ class Work:
         nodes[0].execute("CREATE DATABASE work")
         connections = [self.connect() for _ in range(self.clients)]
         self.prepare(connections[0])
-        catch_up()
+        catch_up(nodes)
         numbers = itertools.count()
         begin, cpu = time.monotonic(), cpu_seconds(self.pids)
         with ThreadPoolExecutor(self.clients) as pool:
             steps = list(itertools.chain(*pool.map(client, connections)))
-        catch_up()
+        catch_up(nodes)
         done = Done(len(steps) * self.units, time.monotonic() - begin, cpu_seconds(self.pids) - cpu,
                     statistics.median(steps) * 1e3)
         for db in connections:
             db.close()
         check_equal(nodes)
         nodes[0].execute("DROP DATABASE work")
-        for node in nodes:
-            node.execute("SHOW CREATE DATABASE bench")
+        catch_up(nodes)
         return done
+
+
+def catch_up(nodes: list[Connection]) -> None:
+    """Waits until all nodes have applied everything. A causal read would give them leases, which commits wait for."""
+    end = time.monotonic() + CATCH_UP_SECONDS
+    while len({node.execute("SHOW GLOBAL STATUS LIKE 'wsrep_last_committed'")[0][1] for node in nodes}) > 1:
+        if time.monotonic() > end:
+            raise Failure(f"a server did not catch up within {CATCH_UP_SECONDS} s")
+        time.sleep(POLL_SECONDS)
 
 
 def check_equal(nodes: list[Connection]) -> None:

@@ -13,6 +13,8 @@ BINLOG = "log-bin=binlog\nlog-slave-updates"
 KINDS = {
     "plain": {},
     "slow": {"BENCH_ONE_WAY_US": "250", "LS_SYNC_DELAY_US": "2000", "BENCH_ROWS": "100"},
+    "2ms": {"BENCH_ONE_WAY_US": "1000"},
+    "20ms": {"BENCH_ONE_WAY_US": "10000"},
     "far": {"BENCH_ONE_WAY_US": "5000", "LS_SYNC_DELAY_US": "2000"},
     "tls": {"BENCH_TLS": "yes"},
     "binlog": {"BENCH_CNF": BINLOG},
@@ -45,22 +47,37 @@ def two_sizes(name: str, title: str, workload: str | type[everyday.Work], size: 
 LOADS = {"client": Row("One client", 1, "one"), "node": Row("16 clients on one node", 16, "one"),
          "each": Row("16 clients on each node")}
 
-# For a minute after a row that reads without wsrep_sync_wait, Lockstep's commits wait for the other nodes' appliers.
-# So the rows of one client come first, and autocommit updates, which count as such reads, last.
+MOSTLY_READS = Row("95 % reads, 16 clients on each node", workload="mostly_reads")
+
+# A row with wsrep_sync_wait=0 affects its nodes for a minute, which `throughput` would wait out. So those come last.
 SYSBENCH = {
     **LOADS,
     "each-flush0": Row("16 clients on each node, flush=0", flush=0),
     "orders": Row("Order entry, 16 clients on each node", workload="orders"),
+    "updates": Row("One-row updates, 16 clients on each node", workload="oltp_update_non_index"),
+    "mostly-reads": MOSTLY_READS,
     **{f"{name}-nowait": row._replace(title=f"{row.title}, `wsrep_sync_wait=0`", sync_wait=0)
        for name, row in LOADS.items()},
-    "updates": Row("One-row updates, 16 clients on each node", workload="oltp_update_non_index"),
 }
+DISTANT_LOADS = {
+    "update": Row("One-row updates, one client on each node", 3, workload="oltp_update_non_index"),
+    "insert": Row("One-row inserts, one client on each node", 3, workload="inserts"),
+    "read-write": Row("`oltp_read_write`, one client on each node", 3, workload="oltp_read_write"),
+    "each": LOADS["each"],
+    "mostly-reads": MOSTLY_READS,
+}
+DISTANCE = {f"{name}-{ms}ms": row._replace(title=f"{row.title}, {ms} ms apart", kind=f"{ms}ms")
+            for ms in (2, 20) for name, row in DISTANT_LOADS.items()}
+FEATURES = {kind: Row(f"16 clients on each node, {title}", kind=kind)
+            for kind, title in {"tls": "TLS", "binlog": "`log_bin`", "pool": "thread pool"}.items()}
 SLOW_DISK = {name: row._replace(kind="slow") for name, row in {
     "savepoints": Row("Savepoints, 16 clients", 16, "one", "savepoints"),
     "savepoints-client": Row("Savepoints, one client", 1, "one", "savepoints"),
     "slow-client": Row("One client inserts", 1, "one", everyday.Inserts, 1),
     "slow-client-flush2": Row("One client inserts, flush=2", 1, "one", everyday.Inserts, 1, flush=2),
     "hot": Row("8 clients update one row", 8, "one", everyday.HotRow),
+    "hot-early": Row("8 clients update one row, `commit.early=yes`", 8, "one", everyday.HotRow,
+                     options="commit.early=yes"),
 }.items()}
 EVERYDAY = {
     **two_sizes("inserts", "Rows, by `INSERT` of {} rows", everyday.Inserts, 100),
@@ -90,12 +107,9 @@ BESIDE_BASELINE = {
     "pinned": Row("Each node is pinned to one CPU", hardship=hardships.pinned),
     "throttled": Row("Each node has a CPU quota", hardship=hardships.throttled),
     "far": Row("2 ms more for a sync, 10 ms round trip", kind="far"),
-    "tls": Row("TLS", kind="tls"),
-    "binlog": Row("`log_bin`", kind="binlog"),
-    "pool": Row("Thread pool", kind="pool"),
     "cold": Row("Data of three times the buffer pool, 16 clients on one node", 16, "one", kind="cold"),
 }
 
-GROUPS = {"sysbench": SYSBENCH, "slow-disk": SLOW_DISK, "everyday": EVERYDAY, "schema": SCHEMA, "rejoin": REJOIN,
-          "unpatched": UNPATCHED, "starved": BESIDE_BASELINE}
+GROUPS = {"sysbench": SYSBENCH, "distance": DISTANCE, "features": FEATURES, "slow-disk": SLOW_DISK,
+          "everyday": EVERYDAY, "schema": SCHEMA, "rejoin": REJOIN, "unpatched": UNPATCHED, "starved": BESIDE_BASELINE}
 ROWS = {name: row for group in GROUPS.values() for name, row in group.items()}
