@@ -84,10 +84,15 @@ def ahead(report: str) -> str:
 class Part(NamedTuple):
     table: Callable[[str], str]
     commands: list[str]
+    series: str = ""  # of MariaDB, for a part that is measured on another system than the rest
 
 
 def throughput(group: str, seconds: int) -> Part:
     return Part(as_printed, [f"throughput --a {{peer}} --pairs 5 --seconds {seconds} --only {group}"])
+
+
+def on_series(series: str, names: str) -> Part:
+    return Part(as_printed, ["machine --a {peer}", *throughput(names, 2).commands], series)
 
 
 CURVE = "load --a={baseline} --a-cnf= --names Release,Build --rounds 5 --seconds 2 --percent 10,50,90 " \
@@ -97,15 +102,18 @@ CURVE = "load --a={baseline} --a-cnf= --names Release,Build --rounds 5 --seconds
 PARTS = {
     "machine": Part(as_printed, ["machine --a {peer}"]),
     "sysbench": throughput("sysbench", 2),
+    "distance": throughput("distance", 2),
     "slow-disk": throughput("slow-disk", 1),
     "failover": Part(failover, ["failover --provider {peer} --trials 1", "failover --trials 3 --hold 3"]),
     "outage": Part(outage, ["outage --a {peer} --cases power --flush 0,1 --trials 1"]),
     "ahead": Part(ahead, ["alter --a {peer} --plain --rows 500000"]),
-    "everyday": throughput("everyday", 1),
+    "features": throughput("features", 2),
+    "mariadb-11.8": on_series("11.8", "client each updates mostly-reads binlog update-20ms"),
     "schema": throughput("schema", 1),
+    "everyday": throughput("everyday", 1),
+    "unpatched": throughput("unpatched", 1),
     "rejoin": throughput("rejoin", 1),
     "load": Part(load, [CURVE + " --picture {directory}/load.svg"]),
-    "unpatched": throughput("unpatched", 1),
 }
 
 # These run only by name, and no page shows them.
@@ -127,24 +135,25 @@ OTHERS = {
     "settings": "settings --a {peer}",
     "growth": "growth --a {peer}",
     "orders": "orders --a {peer} --baseline={baseline}",
-    "starved": "throughput --baseline={baseline} --only starved",
+    "starved": "throughput --baseline={baseline} --only starved features",
     "load-each": CURVE + " --writers all --threads 48",
     "load-peer": "load --a {peer} --sysbench-options=--rand-type=uniform",
     "reads": "run --a {peer} --form reads --pairs 2",
 }
 
-# README.md's rows of throughput: a part, a row of its table, and the title there. They include the clearest losses.
-HEADLINE = (
-    ("sysbench", "16 clients on one node", "16 clients on one node"),
-    ("sysbench", "16 clients on each node", "16 clients on each node"),
-    ("sysbench", "16 clients on each node, `wsrep_sync_wait=0`", "16 clients on each node, `wsrep_sync_wait=0`"),
-    ("sysbench", "16 clients on each node, flush=0", "16 clients on each node, flush=0"),
-    ("sysbench", "One client", "one client"),
-    ("slow-disk", "Savepoints, 16 clients", "16 clients with savepoints, on a slow disk"),
-    ("slow-disk", "8 clients update one row", "8 clients that update one row, on a slow disk"),
-    ("slow-disk", "One client inserts, flush=2", "one client, on a slow disk with flush=2"),
-    ("schema", "Tables, in a migration of 500 with foreign keys", "a migration of 500 tables"),
-)
+# The rows of the part `sysbench` that README.md shows before the clearest loss.
+HEADLINE = ("16 clients on each node", "One-row updates, 16 clients on each node")
+# The parts of `throughput`, and what a row's title lacks outside its table.
+CONTEXT = {"sysbench": "", "distance": "", "slow-disk": ", on a slow disk", "features": "",
+           "mariadb-11.8": ", on MariaDB 11.8", "schema": "", "everyday": "", "unpatched": ", without patches",
+           "rejoin": ""}
+
+
+def ratios(tables: dict[str, str]) -> dict[str, str]:
+    """Lockstep's throughput over galera-4's in each row of the page, by the row's title."""
+    pattern = r"^\| ([^|]+) \| [\d,]+ \| [\d,]+ \| (\d+\.\d+) \|"
+    return {title + context: ratio for part, context in CONTEXT.items()
+            for title, ratio in re.findall(pattern, tables.get(part, ""), re.M)}
 
 
 def headline(page: dict[str, str]) -> str:
@@ -161,7 +170,11 @@ def headline(page: dict[str, str]) -> str:
         size, = matches(tables["ahead"], r"time for (\S+ rows)", 1)
         body.append([f"Writes to other tables wait for an `ALTER TABLE` of {size}",
                      *(cell.split(" of ")[0] for cell in waits)])
-    body += [[f"Throughput: {title}", "1", rows(tables[part], re.escape(row), 1)[0][3]]
-             for part, row, title in HEADLINE if part in tables]
+    rest = ratios(tables)
+    shown = {title: rest.pop(title) for title in HEADLINE if title in rest}
+    if rest:
+        worst = min(rest, key=lambda title: float(rest[title]))
+        shown[worst] = rest[worst]
+    body += [[f"Throughput: {title[0].lower()}{title[1:]}", "1", ratio] for title, ratio in shown.items()]
     text = table(["", "galera-4", "Lockstep"], body)
     return f"{text}\n\n{BUSY if any(BUSY in part for part in tables.values()) else ''}"

@@ -1,12 +1,14 @@
 #!/usr/bin/python3
 """What `figures` writes, and what it leaves alone. In its copy of the tree, the scripts only print a report."""
 
+import os
 import shutil
 import subprocess
 import sys
 import tempfile
 import unittest
 from pathlib import Path
+from unittest import mock
 
 sys.dont_write_bytecode = True
 from parts import HEADLINE, UNMEASURED  # noqa: E402
@@ -30,7 +32,8 @@ TABLE = """<!-- figures: ahead -->
 
 **Measured on a busy machine.** `test/bench/alter --plain --rows 500000`. Stolen and foreign CPU time: 1 % and 2 %.
 <!-- end: ahead -->"""
-RATES = "\n".join(f"| {row} | 10 | 9 | 0.{place} | | 1.00 |" for place, (_, row, _) in enumerate(HEADLINE))
+RATES = "\n".join(f"| {row} | 1,000 | 900 | {ratio} | | 1.00 |"
+                  for row, ratio in zip((*HEADLINE, "A small loss", "The worst"), ("0.10", "10.20", "0.90", "0.30")))
 
 
 class Figures(unittest.TestCase):
@@ -38,7 +41,7 @@ class Figures(unittest.TestCase):
         self.root = Path(self.enterContext(tempfile.TemporaryDirectory()))
         self.bench, self.out = self.root / "test/bench", self.root / "out"
         self.page, self.readme = self.root / "docs/benchmarks.md", self.root / "README.md"
-        for folder in self.bench, self.page.parent, self.root / "build":
+        for folder in self.bench, self.page.parent, self.root / "build", self.root / "gcomm":
             folder.mkdir(parents=True)
         (self.root / "build/liblockstep.so").write_text("one build")
         for name in "docs/benchmarks.md", "README.md":
@@ -48,7 +51,7 @@ class Figures(unittest.TestCase):
         self.old = self.page.read_text()
 
     def figures(self, report: str, status: int, *words: str) -> subprocess.CompletedProcess:
-        for script in "alter", "throughput":
+        for script in "alter", "throughput", "machine":
             (self.bench / script).write_text(f"#!/bin/sh\necho '{report}'\nexit {status}\n")
             (self.bench / script).chmod(0o755)
         return subprocess.run([self.bench / "figures", self.out, "--busy", *words], capture_output=True, text=True)
@@ -83,12 +86,14 @@ class Figures(unittest.TestCase):
 
     def test_the_rows_reach_the_readme(self) -> None:
         self.assertEqual(self.figures(REPORT, 0, "ahead").returncode, 0)
-        self.assertEqual(self.figures(RATES, 0, "sysbench", "slow-disk", "schema").returncode, 0)
+        self.assertEqual(self.figures(RATES, 0, "sysbench").returncode, 0)
+        self.assertEqual(self.figures("| Slower | 10 | 2 | 0.20 |", 0, "slow-disk").returncode, 0)
         self.assertIn("`test/bench/throughput --pairs 5 --seconds 1 --only slow-disk`", self.page.read_text())
         readme = self.readme.read_text()
         self.assertIn("`ALTER TABLE` of 500 rows | 2,100 ms | 71 ms |\n", readme)
-        for place, (_, _, title) in enumerate(HEADLINE):
-            self.assertIn(f"{title} | 1 | 0.{place} |\n", readme)
+        self.assertIn("| Throughput: 16 clients on each node | 1 | 0.10 |\n"
+                      "| Throughput: one-row updates, 16 clients on each node | 1 | 10.20 |\n"
+                      "| Throughput: slower, on a slow disk | 1 | 0.20 |\n\n", readme)
 
     def test_the_readme_is_an_extract_of_the_page(self) -> None:
         self.out.mkdir()  # without a report, so the page stays and only the README is written
@@ -99,12 +104,37 @@ class Figures(unittest.TestCase):
     def test_the_pages_have_the_figures_of_one_build(self) -> None:
         self.assertEqual(self.figures(REPORT, 0, "ahead").returncode, 0)
         (self.root / "build/liblockstep.so").write_text("another build")
+        (self.root / "gcomm/changed.c").write_text("another source")
         self.assertIn("has the reports of another build", self.figures(RATES, 0, "sysbench").stderr)
         self.assertIn(TABLE, self.page.read_text())
         self.out = self.root / "new"
         self.assertEqual(self.figures(RATES, 0, "sysbench").returncode, 0)
         self.assertIn(f"<!-- figures: ahead -->\n{UNMEASURED}\n", self.page.read_text())
         self.assertNotIn("71 ms", self.readme.read_text())
+
+    def test_a_run_without_names_measures_only_the_missing_parts(self) -> None:
+        self.assertEqual(self.figures(REPORT, 0, "ahead").returncode, 0)
+        progress = self.figures("", 1).stderr
+        self.assertIn("sysbench: started", progress)
+        self.assertNotIn("ahead: started", progress)
+        self.assertNotIn("11.8", progress)
+        self.assertIn(TABLE, self.page.read_text())
+
+    def test_a_part_of_another_series_comes_from_another_build_of_the_source(self) -> None:
+        def install(version: str) -> None:
+            (self.root / "mariadbd").write_text(f"#!/bin/sh\necho mariadbd Ver {version}\n")
+            (self.root / "mariadbd").chmod(0o755)
+
+        self.enterContext(mock.patch.dict(os.environ, PATH=f"{self.root}:{os.environ['PATH']}"))
+        self.assertEqual(self.figures(REPORT, 0, "ahead").returncode, 0)
+        install("10.11.8")
+        self.assertIn("needs MariaDB 11.8", self.figures(RATES, 0, "mariadb-11.8").stderr)
+        install("11.8.1")
+        (self.root / "build/liblockstep.so").write_text("another build")
+        self.out = self.root / "debian13"
+        self.assertEqual(self.figures(RATES, 0, "mariadb-11.8").returncode, 0)
+        self.assertIn(f"<!-- figures: mariadb-11.8 -->\n{RATES}", self.page.read_text())
+        self.assertIn(TABLE, self.page.read_text())
 
     def test_the_parts_after_a_failed_one_run(self) -> None:
         done = self.figures(REPORT, 0, "outage", "ahead")
