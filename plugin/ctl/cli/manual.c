@@ -85,18 +85,21 @@ static void print_completion(void)
 enum format { HELP, MAN, MARKDOWN };
 
 static const char introduction[] =
-    "`lockstepctl` shows and operates a Lockstep cluster. As root on a node it needs no "
-    "options.\n\n"
-    "It connects as the `mariadb` client does, with the same option files and the further group "
-    "`[lockstepctl]`. It reaches the other nodes over TCP, at that server's "
-    "`wsrep_incoming_addresses`. A node that fails gets one line, and the rest are still shown.\n\n"
-    "Root on a node logs in there with the account of `admin-login`. An account on the command "
-    "line, or in a file that it names, is the only one tried. A `user` and `password` in "
-    "`[lockstepctl]` are tried first, and those in `[client]` if there is no better account.\n\n"
-    "A TIME is in seconds, or ends with `ms`, `s`, `m`, `h` or `d`. Colours appear only on a "
-    "terminal, and not if `NO_COLOR` is set. Control characters and bytes that are not UTF-8 are "
-    "printed as `\\xNN`. A command cleans up after Ctrl-C, or when its terminal is closed without "
-    "`nohup`; a second Ctrl-C ends it at once.";
+    "`lockstepctl` shows the state of a Lockstep cluster, and operates it. If you run it as root "
+    "on a node, it needs no options.\n\n"
+    "It connects to a server as the `mariadb` client does. It reads the same option files, and "
+    "also their group `[lockstepctl]`. It then reaches the other nodes over TCP, at the addresses "
+    "in that server's `wsrep_incoming_addresses`. If a node does not answer, the command says so "
+    "in one line, and still shows the other nodes.\n\n"
+    "If you give an account on the command line, or in an option file that you name there, the "
+    "command tries only that one. Otherwise it first tries the `user` and `password` in "
+    "`[lockstepctl]`. Root on a node logs in to the other nodes with the account of `admin-login`. "
+    "The account in `[client]` is used if there is no better one.\n\n"
+    "A TIME is a number of seconds, or has one of the units `ms`, `s`, `m`, `h` and `d`. The "
+    "output has colours only on a terminal, and not if `NO_COLOR` is set. Control characters, and "
+    "bytes that are not UTF-8, are printed as `\\xNN`.\n\n"
+    "A command cleans up before it exits if you press Ctrl-C, or close its terminal without "
+    "`nohup`. A second Ctrl-C ends it at once.";
 
 static const char exit_codes[] =
     "- `0`: success.\n"
@@ -537,9 +540,9 @@ static void print_index(void)
 static void print_reference_of_commands(void)
 {
     print_index();
-    print_text("A synopsis names only the [shared options](#shared-options) and [archive "
-               "options](#archive-options) of its command; a table has the others. One that ends "
-               "in `...` may be repeated.",
+    print_text("A command's first line names the [shared options](#shared-options) and [archive "
+               "options](#archive-options) that it takes, and its table has its own options. You "
+               "can repeat an option that ends in `...`.",
                MARKDOWN);
     for (const struct ls_ctl_command *const *c = ls_ctl_commands; *c != NULL; c++) {
         print_section(*c);

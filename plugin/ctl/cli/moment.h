@@ -7,8 +7,9 @@
 
 #define LS_MOMENT_HELP                                                                             \
     "A TIME is `14:05`, `yesterday 9:30pm`, `2026-03-01 14:05:30`, the same with `Z` or "          \
-    "`+01:00`, `10 minutes ago`, `2h` or `@UNIXTIME`. Without a zone it is in this machine's. A "  \
-    "transaction's time is when its last statement began, in whole seconds of its origin's clock."
+    "`+01:00`, `10 minutes ago`, `2h` or `@UNIXTIME`. A time without a zone is in this machine's " \
+    "zone. A transaction's time is that at which its last statement began, in whole seconds by "   \
+    "its origin's clock."
 
 int64_t ls_moment_now(void);
 /* A local time that a change of daylight saving time skips or repeats is an error. */

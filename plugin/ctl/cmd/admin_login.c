@@ -249,14 +249,13 @@ const struct ls_ctl_command ls_ctl_admin_login_command = {
     .name = "admin-login",
     .summary = "Let root on every node use all commands without options",
     .description =
-        "Creates the account `" LS_CTL_ADMIN_USER
-        "` with all privileges and a random password, which replicates to every node's data "
-        "directory, where root can read it and no SQL account can. Run it once, as root on any "
-        "Synced node of a Lockstep or Galera cluster. It can be repeated, and asks only if "
-        "`--from` "
-        "leaves a node out.\n\n"
-        "After a dump has replaced the accounts, it restores this one and the one for SST, "
-        "`mysql@localhost`. It then runs `FLUSH PRIVILEGES` first.\n\n"
+        "Run it once, as root on any `Synced` node of a Lockstep or Galera cluster. It creates the "
+        "account `" LS_CTL_ADMIN_USER
+        "`, with all privileges and a random password. The password is replicated into each node's "
+        "data directory, where root can read it and no SQL account can. You can repeat the "
+        "command. It asks a question only if `--from` leaves a node out.\n\n"
+        "If a dump has replaced the accounts, the command runs `FLUSH PRIVILEGES`, and restores "
+        "both this account and the one for SST, `mysql@localhost`.\n\n"
         "It exits with 1 if a node is missing, or does not accept the new login.",
     .options = options,
     .flags = LS_CTL_CONNECTS | LS_CTL_CHANGES,

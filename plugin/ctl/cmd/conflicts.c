@@ -19,7 +19,7 @@ static int64_t limit = 10, since_us;
 static const struct ls_ctl_option options[] = {
     {"limit", "N", "Show this many tables, keys, statements and latest conflicts. Default: 10.",
      .number = &limit},
-    {"since", "TIME", "Count only the kept conflicts of this last period.",
+    {"since", "TIME", "Count only the conflicts of this last period, among each node's latest 100.",
      .duration_us = &since_us},
     {0}};
 
@@ -403,13 +403,15 @@ const struct ls_ctl_command ls_ctl_conflicts_command = {
     .name = "conflicts",
     .summary = "Show the tables, keys and statements behind deadlock errors",
     .description =
-        "Merges the certification failures, BF aborts and local deadlocks that all nodes have "
-        "lost. Tables are counted since each server started. Keys, accounts and statements, "
-        "without their literals, come from each node's latest 100 conflicts.\n\n"
-        "It needs the status plugin, and `PROCESS` to see names. It exits with 1 if a node is "
-        "missing or could not be asked. The JSON has `total`, `deadlocks`, `unlisted_deadlocks` "
-        "(which only InnoDB has counted), `tables`, `keys`, `statements`, `latest`, `keys_hidden` "
-        "and `skipped`.",
+        "The command collects the certification failures, BF aborts and local deadlocks of all "
+        "nodes. The counts for each table begin at each server's start. The keys, accounts and "
+        "statements come from each node's latest 100 conflicts. Statements are shown without their "
+        "literals.\n\n"
+        "The nodes need the status plugin, and the account needs `PROCESS` to see names. The "
+        "command exits with 1 if a node is missing, or could not be asked.\n\n"
+        "The JSON has `total`, `deadlocks`, `tables`, `keys`, `statements`, `latest`, "
+        "`keys_hidden` and `skipped`. `unlisted_deadlocks` is the number of deadlocks that only "
+        "InnoDB has counted.",
     .options = options,
     .flags = LS_CTL_CONNECTS,
     .run = run,

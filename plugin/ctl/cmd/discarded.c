@@ -172,13 +172,14 @@ const struct ls_ctl_command ls_ctl_discarded_command = {
     .name = "discarded",
     .summary = "List the commits that a vote has discarded",
     .description =
-        "Most nodes could not apply these commits, whose clients may have seen them succeed. They "
-        "are listed until you dismiss them, with their saved files and the commands that put the "
-        "oldest one back. `log show`, `log export` and `discarded put-back` read such a file with "
-        "`--from`. Each node lists its oldest eight at most, and counts the rest.\n\n"
-        "The JSON has `commits`, each with `seqno`, `node` (its origin), `what`, `time` and "
-        "`files` (`node`, `path`), and the number of `unlisted` ones. It exits with 1 if there is "
-        "any.",
+        "If most nodes cannot apply a commit, they vote to discard it, although its client may "
+        "have got OK. The command lists such commits until you dismiss them. It names the files in "
+        "which the nodes have saved them, and prints the commands that put the oldest one back. "
+        "`log show`, `log export` and `discarded put-back` read such a file with `--from`. Each "
+        "node lists at most its oldest eight commits, and counts the rest.\n\n"
+        "The command exits with 1 if there is any such commit. The JSON has `commits`, and the "
+        "number of `unlisted` ones. Each commit has `seqno`, `node` (its origin), `what`, `time` "
+        "and `files` (`node`, `path`).",
     .flags = LS_CTL_CONNECTS,
     .run = run_list,
 };
@@ -188,11 +189,12 @@ const struct ls_ctl_command ls_ctl_discarded_dismiss_command = {
     .arguments = "SEQNO",
     .min_arguments = 1,
     .max_arguments = 1,
-    .summary = "End the report on discarded commits",
+    .summary = "Stop reporting the commits that a vote has discarded",
     .description =
-        "This covers the seqno, which `discarded` must list, and all earlier ones, on all nodes, "
-        "also those that are down. It needs `SUPER`, changes no table and deletes no file. The "
-        "JSON has the `dismissed` commits, as `discarded` lists them.",
+        "SEQNO must be a commit that `discarded` lists. The command dismisses that commit and all "
+        "earlier ones, on all nodes, even on those that are down. It changes no table, and deletes "
+        "no file. The account needs `SUPER`.\n\n"
+        "The JSON has the `dismissed` commits, in the form in which `discarded` lists them.",
     .flags = LS_CTL_CONNECTS | LS_CTL_CHANGES,
     .run = run_dismiss,
 };

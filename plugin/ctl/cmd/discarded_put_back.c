@@ -474,14 +474,17 @@ const struct ls_ctl_command ls_ctl_discarded_put_back_command = {
     .max_arguments = 1,
     .summary = "Repeat the row changes of a discarded commit",
     .description =
-        "They form one new transaction. Run it as root on a node, with the file that `discarded` "
-        "names. Privileges, triggers, sequences and `--dry-run` are as for `undo`.\n\n"
-        "It refuses if a row to update or delete has changed since, or a unique or foreign key "
-        "rejects a row. Without `--cascade` it refuses if `CASCADE` or `SET NULL` would change a "
-        "child, since the log does not show which children the commit had reached. It also refuses "
-        "what it cannot check: DDL, a table outside InnoDB or with more columns than it had, and a "
-        "`binlog_row_image` other than `FULL`. For those it prints the commands that repeat the "
-        "commit unchecked.\n\n"
+        "The command makes the changes in one new transaction. Run it as root on a node, and give "
+        "`--from` the file that `discarded` names. The rules for privileges, triggers, sequences "
+        "and `--dry-run` are those of `undo`.\n\n"
+        "It refuses in these cases:\n\n"
+        "- A row that it must update or delete has changed since.\n"
+        "- A unique key or a foreign key rejects a row.\n"
+        "- `CASCADE` or `SET NULL` would change a child row, and you have not given `--cascade`. "
+        "The log does not show which children the original commit had changed.\n"
+        "- It cannot check the commit. That is so for DDL, for a table outside InnoDB, for a table "
+        "that has more columns now, and for a `binlog_row_image` other than `FULL`. It then prints "
+        "the commands that repeat the commit without checks.\n\n"
         "The JSON has `put_back`, `rows` and `refusal`.",
     .options = options,
     .flags = LS_CTL_CONNECTS | LS_CTL_CHANGES,

@@ -28,8 +28,8 @@ static const struct ls_ctl_option drain_options[] = {
     {"timeout", "TIME", "How long to wait for clients to leave; 0: not at all. Default: 30 s.",
      .duration_us = &timeout_us},
     {"close", NULL,
-     "Then close the remaining connections, each between two transactions; those of a proxy's "
-     "write port as soon as the writer has moved.",
+     "After the wait, close the remaining connections, each between two transactions. Those of a "
+     "proxy's write port are closed as soon as the writer has moved.",
      .flag = &close_rest},
     FILE_OPTION,
     {0}};
@@ -185,16 +185,19 @@ static enum ls_ctl_exit run_undrain(const struct ls_ctl_list *arguments)
 const struct ls_ctl_command ls_ctl_drain_command = {
     .name = "drain",
     .summary = "Take this node out of the load balancers' rotation",
-    .description = "Run it on the node, whose disabled file it creates. Health checks then fail "
-                   "and the writer moves; the node keeps replicating and voting, and stays drained "
-                   "across a restart. It asks first only if no other node is in rotation, and "
-                   "warns if no health endpoint runs.\n\n"
-                   "It then waits until no client is connected over TCP, which needs `PROCESS`. It "
-                   "exits with 1 if a statement or transaction is still open at the time-out.\n\n"
-                   "On the writer, a transaction of a proxy's write port gets that time too, if it "
-                   "is open 5 s after the move; the port's other connections are closed meanwhile. "
-                   "The proxy cuts what is left at the time-out, and a client that neither pauses "
-                   "nor commits a write. Both give the exit code 1.",
+    .description = "Run it on the node. The command creates the file that marks the node as "
+                   "disabled, so its health checks fail. If it was the writer, another node takes "
+                   "that role. The node keeps replicating and voting, and stays drained after a "
+                   "restart. The command asks first only if no other node is left for the load "
+                   "balancers. It warns if the node has no health endpoint.\n\n"
+                   "It then waits until no client is connected over TCP, for which the account "
+                   "needs `PROCESS`. It exits with 1 if a statement or a transaction is still open "
+                   "at the time-out.\n\n"
+                   "A proxy normally cuts the connections to a former writer after 5 s. If a "
+                   "transaction of the proxy's write port is still open then, the command lets it "
+                   "run until the time-out, and closes that port's other connections. The proxy "
+                   "still cuts what is left at the time-out, and any client that is never idle and "
+                   "commits no write. In both cases the command exits with 1.",
     .options = drain_options,
     .flags = LS_CTL_CONNECTS | LS_CTL_CHANGES,
     .run = run_drain,
@@ -203,8 +206,9 @@ const struct ls_ctl_command ls_ctl_drain_command = {
 const struct ls_ctl_command ls_ctl_undrain_command = {
     .name = "undrain",
     .summary = "Put this node back into rotation",
-    .description = "Removes the disabled file. Health checks pass again once the node is `Synced`. "
-                   "It also releases the restart lock of an unfinished `restart`.",
+    .description = "The command removes the file that marks the node as disabled. The node passes "
+                   "its health checks again once it is `Synced`. The command also releases the "
+                   "restart lock of an unfinished `restart`.",
     .options = undrain_options,
     .flags = LS_CTL_CONNECTS | LS_CTL_CHANGES,
     .run = run_undrain,

@@ -120,12 +120,13 @@ const struct ls_ctl_command ls_ctl_follow_command = {
     .name = "follow",
     .summary = "Replace this node's data by those of a restored cluster",
     .description =
-        "For a node that waits or has exited because the cluster at its members' addresses lacks "
-        "its commits, as after one node was restored from a backup and bootstrapped. It shows what "
-        "the node has and asks. The node then joins that cluster by SST, and its own commits are "
-        "lost. The command starts or restarts the server if necessary, and returns when it is "
+        "Suppose that you have restored one node from a backup, and bootstrapped it. The other "
+        "nodes then wait or exit, because the new cluster lacks their commits. Run this command on "
+        "each of them. It shows what the node has, and asks. The node then joins the restored "
+        "cluster by SST, and its own commits are lost.\n\n"
+        "The command starts or restarts the server if necessary, and returns when the node is "
         "`Synced`. It refuses a node that is in a primary component. If only the node's own "
-        "cluster runs, the node returns to that with its data.\n\n"
+        "cluster is running, the node returns to that one, and keeps its data.\n\n"
         "The JSON has `node` and `cluster_uuid`.",
     .options = options,
     .flags = LS_CTL_CONNECTS | LS_CTL_CHANGES,

@@ -358,14 +358,16 @@ const struct ls_ctl_command ls_ctl_move_command = {
     .name = "move",
     .summary = "Give this node the new address of its machine",
     .description =
-        "Stops the server, issues a certificate for the new address, writes that and "
-        "the other nodes' addresses to `62-lockstep-node.cnf`, starts the server, and "
-        "returns when it is `Synced`. The node keeps its data and its vote, and the "
-        "other nodes stay as they are. Run it as root, and again after an interruption.\n\n"
-        "In a container, or where neither `init` nor `join` has set the machine up, it changes no "
-        "setting, and only confirms that the node is no copy. A server that waits for its cluster "
-        "then gets its vote back without a restart.\n\n"
-        "Never run it on a copy of a node, which would then take that node's place.",
+        "Run it as root, after you have changed the machine's address. The command stops the "
+        "server, and issues a certificate for the new address. It writes that address, and those "
+        "of the other nodes, into `62-lockstep-node.cnf`. It then starts the server, and returns "
+        "when the node is `Synced`. The node keeps its data and its vote, and the other nodes need "
+        "no change. If the command is interrupted, repeat it.\n\n"
+        "In a container, or on a machine that neither `init` nor `join` has set up, the command "
+        "changes no setting. It only confirms that this is the node itself, and not a copy of its "
+        "files. A server that is waiting for its cluster then gets its vote back without a "
+        "restart.\n\n"
+        "Never run the command on a copy of a node, because the copy would take that node's place.",
     .options = options,
     .flags = LS_CTL_CONNECTS | LS_CTL_CHANGES,
     .run = run,

@@ -18,7 +18,8 @@ static bool renews, takes_input;
 
 static const struct ls_ctl_option options[] = {
     {"new-token", NULL, "First replace this node's token by a new one.", .flag = &renews},
-    {"set-token", NULL, "First replace it by the token, or that of the link, on standard input.",
+    {"set-token", NULL,
+     "First replace this node's token by the one on standard input, which may be a whole link.",
      .flag = &takes_input},
     {0}};
 
@@ -95,10 +96,10 @@ static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
 const struct ls_ctl_command ls_ctl_page_command = {
     .name = "page",
     .summary = "Print the link to this node's live page, with its token",
-    .description =
-        "Without the token, the health endpoint names no database, table or account. `init` makes "
-        "it and `join` copies it, because all nodes should have the same. A new one counts at "
-        "once. Run the command as root on the node. The JSON has `link`, `token` and `file`.",
+    .description = "Run it as root on the node. Without the token, the health endpoint shows no "
+                   "name of a database, table or account.\n\n"
+                   "All nodes should have the same token, so `init` creates it and `join` copies "
+                   "it. A new token takes effect at once. The JSON has `link`, `token` and `file`.",
     .options = options,
     .flags = LS_CTL_CONNECTS,
     .run = run,

@@ -87,13 +87,14 @@ const struct ls_ctl_command ls_ctl_position_command = {
     .arguments = "[DATADIR]",
     .max_arguments = 1,
     .summary = "Read a stopped node's position from its files",
-    .description =
-        "Reads `grastate.dat`, the identity file and the write-set log, and changes nothing. A "
-        "bootstrap would continue from this position, normally the log's end, which can be ahead "
-        "of InnoDB. It also works while the server waits for quorum. `datadir`, `gcache.dir` and "
-        "`log.key_file` come from the option files.\n\n"
-        "It exits with 1 if the node must not be bootstrapped. The JSON has `node`, `running`, "
-        "`cluster_uuid`, `seqno` (-1 if unknown), `usable`, `may_differ`, `problems`, `notes`, "
-        "`log`, `grastate`, `members`, `tiebreaker` and `peer_addresses`.",
+    .description = "The command reads `grastate.dat`, the identity file and the write-set log, and "
+                   "changes nothing. It prints the position from which a bootstrap of this node "
+                   "would continue. That is normally the end of the log, which can be ahead of "
+                   "InnoDB. The command also works while the server is waiting for a quorum. It "
+                   "takes `datadir`, `gcache.dir` and `log.key_file` from the option files.\n\n"
+                   "It exits with 1 if you must not bootstrap this node.\n\n"
+                   "The JSON has `node`, `running`, `cluster_uuid`, `seqno` (-1 if unknown), "
+                   "`usable`, `may_differ`, `problems`, `notes`, `log`, `grastate`, `members`, "
+                   "`tiebreaker` and `peer_addresses`.",
     .run = run,
 };

@@ -148,14 +148,17 @@ const struct ls_ctl_command ls_ctl_recovery_position_command = {
     .max_arguments = 2,
     .summary = "Print the position that a cluster manager should compare",
     .description =
-        "Takes the position that `mariadbd --wsrep-recover` has logged, and prints the one that a "
-        "bootstrap would reach with the write-set log. If all nodes went down together, the "
-        "highest has every acknowledged commit. Otherwise a former leader may report the highest "
-        "and still lack commits; `recover` compares terms too. A log that does not continue the "
-        "database does not count, and a crashed node without a log is an error. "
-        "`lockstep-mariadbd-safe` calls this; so can your own script.\n\n"
-        "A higher position is recorded in `lockstep-reported.dat`. The next start then asks the "
-        "storage engine, even if that position is in `grastate.dat` or `--wsrep-start-position`.",
+        "Give the command the position that `mariadbd --wsrep-recover` has logged. It prints the "
+        "position that a bootstrap would reach after applying the write-set log. "
+        "`lockstep-mariadbd-safe` calls it, and so can a script of your own.\n\n"
+        "If all nodes went down together, the node with the highest such position has every "
+        "acknowledged commit. Otherwise a former leader may report the highest position and still "
+        "lack commits. `recover` notices that case, and this command does not.\n\n"
+        "The command ignores a log that does not continue from the database's position. It fails "
+        "for a crashed node that has no log.\n\n"
+        "If the printed position is higher than the given one, the command records that in "
+        "`lockstep-reported.dat`. At its next start, the node then asks the storage engine for its "
+        "position, even if the higher one is in `grastate.dat` or `--wsrep-start-position`.",
     .options = options,
     .run = run,
 };

@@ -221,11 +221,14 @@ static const struct ls_ctl_option options[] = {
 const struct ls_ctl_command ls_ctl_role_command = {
     .name = "role",
     .summary = "Make a replica a voter, or a voter a replica",
-    .description = "This needs no restart and no SST. `NODE` is a member's name or UUID. With both "
-                   "options the nodes exchange their roles, and the replica gets its vote first. "
-                   "After an interruption, repeat it.\n\n"
-                   "`node.role` can stay. A replica must be `Synced` and have caught up, and a "
-                   "`Synced` voter must remain. The command needs `SUPER`.",
+    .description =
+        "This needs no restart and no SST. `NODE` is a member's name or UUID. If you give both "
+        "options, the nodes exchange their roles, and the replica gets its vote first:\n\n"
+        "    lockstepctl role --voter db4 --replica db3\n\n"
+        "The cluster records the new roles, so you need not change `node.role` in the option "
+        "files. A replica can become a voter only if it is `Synced` and has caught up. At least "
+        "one `Synced` voter must remain. The account needs `SUPER`. If the command is interrupted, "
+        "repeat it.",
     .options = options,
     .flags = LS_CTL_CONNECTS | LS_CTL_CHANGES,
     .run = run,

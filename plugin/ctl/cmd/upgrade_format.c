@@ -135,9 +135,11 @@ static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
 const struct ls_ctl_command ls_ctl_upgrade_format_command = {
     .name = "upgrade-format",
     .summary = "Raise the cluster format after an upgrade",
-    .description =
-        "Takes the newest that the node supports, and refuses if a member is too old or not "
-        "connected. A missing node gets a warning. It needs `SUPER`, and cannot be undone.",
+    .description = "Run it on any node, when all nodes and arbitrators are upgraded. The cluster "
+                   "then uses the newest format that this node supports. You cannot undo that, and "
+                   "the former release can no longer join.\n\n"
+                   "The command refuses if a member's release is too old, or if a member is not "
+                   "connected. It warns about a missing node. The account needs `SUPER`.",
     .flags = LS_CTL_CONNECTS | LS_CTL_CHANGES,
     .run = run,
 };

@@ -12,12 +12,12 @@ static int64_t timeout_us = 60000000;
 static const struct ls_ctl_option options[] = {
     {"chunk-rows", "N", "Rows that one query checksums. Default: 10000.", .number = &chunk_rows},
     {"max-pause", "TIME",
-     "The longest pause of commits. With 0 there is none, and chunks that are being written may "
-     "stay undecided. Default: 1s.",
+     "The longest pause of commits. With 0 there is none, so the command may be unable to compare "
+     "rows that are being written. Default: 1s.",
      .duration_us = &max_pause_us},
     {"timeout", "TIME",
-     "Limit for each query, which reads a whole table that has no usable key; 0: none. Default: "
-     "60s.",
+     "The time limit for each query, or 0 for none. A table without a usable key is read in one "
+     "query. Default: 60s.",
      .duration_us = &timeout_us},
     {0}};
 
@@ -63,18 +63,19 @@ const struct ls_ctl_command ls_ctl_verify_command = {
     .arguments = "[DB[.TABLE]...]",
     .max_arguments = SIZE_MAX,
     .summary = "Compare the schemas and rows of all nodes while writes go on",
-    .description = "Covers databases, tables, views, triggers, routines and events, and names the "
-                   "key or key range of rows that differ. Without arguments it takes all databases "
-                   "but `mysql` and `sys`, and of `mysql` the time zones and shared settings. It "
-                   "changes no data, and also works with Galera.\n\n"
-                   "A difference counts only in snapshots of all nodes at one seqno, for which a "
-                   "busy cluster's commits are paused briefly.\n\n"
-                   "The account needs `SELECT`, `SHOW VIEW`, `TRIGGER` and `EVENT`. For the pause "
-                   "it needs `RELOAD`, and `DROP` on the database `lockstepctl`, which need not "
-                   "exist. With `PROCESS`, it cancels its own query when other statements wait for "
-                   "a table. With `SUPER`, it also updates the differences that `status` shows.\n\n"
-                   "It exits with 1 if the nodes differ, and otherwise with 3 if a node or an "
-                   "object could not be compared.",
+    .description =
+        "The command compares databases, tables, views, triggers, routines and events. If rows "
+        "differ, it names their keys or a range of keys. Without arguments it compares all "
+        "databases but `mysql` and `sys`, and also the time zones and the shared settings. It "
+        "changes no data, and also works with Galera.\n\n"
+        "It reports a difference only if it finds it in snapshots that all nodes have taken at the "
+        "same seqno. To take those on a busy cluster, it briefly pauses all commits.\n\n"
+        "The account needs `SELECT`, `SHOW VIEW`, `TRIGGER` and `EVENT`. For the pause it needs "
+        "`RELOAD`, and `DROP` on the database `lockstepctl`, which need not exist. If it has "
+        "`PROCESS`, the command cancels its own query when other statements wait for a table. If "
+        "it has `SUPER`, the command also updates the differences that `status` shows.\n\n"
+        "The command exits with 1 if the nodes differ. Otherwise it exits with 3 if it could not "
+        "compare a node or an object.",
     .options = options,
     .flags = LS_CTL_CONNECTS,
     .run = run,

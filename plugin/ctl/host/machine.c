@@ -23,8 +23,8 @@ const struct ls_ctl_option ls_setup_option_table[] = {
     {"name", "NAME", "This node's name. Default: the host name, up to the first dot.",
      .text = &O.name},
     {"address", "HOST[:PORT]",
-     "Where the other nodes reach this one. Default: the machine's only address, or the one "
-     "towards the inviter; port 4567.",
+     "The address at which the other nodes reach this one. Default: the machine's only address, or "
+     "the one from which it reaches the inviting node, and port 4567.",
      .text = &O.address},
     {"site", "NAME",
      "This node's `node.site`. Traffic between sites is compressed, and an SST stays within a "
@@ -43,16 +43,16 @@ const struct ls_ctl_option ls_setup_option_table[] = {
      "`INCREMENT BY 0`.",
      .flag = &O.fix_schema},
     {"other-engines", "VALUE",
-     "For `init`: set `cluster.other_engines`. Tables outside InnoDB need this, `--fix-schema` or "
-     "an answer on a terminal.",
+     "For `init`: set `cluster.other_engines`. If the server has tables outside InnoDB, a script "
+     "must give this option or `--fix-schema`.",
      .text = &O.other_engines},
     {"transparent", NULL,
-     "For `init`: fail if `cluster.transparent` cannot be on, and turn it on also over restored "
-     "data that had it off. A joiner follows its cluster.",
+     "For `init`: turn `cluster.transparent` on, even if restored data had it off, and fail if "
+     "that is impossible. A joining node gets its cluster's value.",
      .flag = &O.transparent},
     {"separate", NULL,
-     "For `init`: go on although another cluster dials this machine, as it does a former node. "
-     "`--yes` does not answer that question.",
+     "For `init`: go on although another cluster tries to connect to this machine, as it does to a "
+     "former node. `--yes` does not answer that question.",
      .flag = &O.separate},
     {"provider", "FILE", "The provider. Default: `/usr/lib/lockstep/liblockstep.so`.",
      .text = &O.provider},

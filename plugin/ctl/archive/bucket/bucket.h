@@ -27,7 +27,7 @@ static inline bool ls_bucket_is_set(const char *value)
     {"s3-endpoint", "URL", "The server of an `s3://` archive, such as `https://s3.example.com`.",  \
      .text = &ls_bucket_choice.endpoint},                                                          \
     {"s3-region", "NAME", "Its region. Default: `us-east-1`.", .text = &ls_bucket_choice.region},  \
-    {"s3-credentials-file", "FILE", "Has `aws_access_key_id` and `aws_secret_access_key`.",        \
+    {"s3-credentials-file", "FILE", "A file with `aws_access_key_id` and `aws_secret_access_key`.",        \
      .text = &ls_bucket_choice.credentials_file},                                                  \
     {"s3-web-identity-token-file", "FILE",                                                         \
      "A token, such as a service account's, to exchange for a key.",        \

@@ -20,13 +20,13 @@ extern struct ls_rebuild_choice ls_rebuild_choice;
 
 /* clang-format off */
 #define LS_REBUILD_OPTIONS                                                                         \
-    {"backup", "NAME", "Start from this backup. Default: the newest sound one before the point.",  \
+    {"backup", "NAME", "Start from this backup. Default: the newest undamaged one before the point to restore.",  \
      .text = &ls_rebuild_choice.backup},                                                           \
     {"skip", "RANGE",                                                                              \
      "Leave out the DDL at these seqnos: `N`, `FIRST-LAST` or `FIRST-`.",         \
      .list = &ls_rebuild_choice.rulings.skipped},                                                  \
     {"accept", "RANGE",                                                                            \
-     "Accept any outcome of the statements at these seqnos, where the log proves none.", .list = &ls_rebuild_choice.rulings.accepted},                             \
+     "Go on whether the statements at these seqnos succeed or fail, although the log does not confirm that result.", .list = &ls_rebuild_choice.rulings.accepted},                             \
     {"server-option", "OPTION",                                                                    \
      "An option for the replaying server, such as `innodb-buffer-pool-size=8G`, which overrides the backup's.", .list = &ls_rebuild_choice.server_options}, \
     {"scratch", "DIR",                                                                             \

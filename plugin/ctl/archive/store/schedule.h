@@ -18,7 +18,7 @@ extern struct ls_plan ls_plan;
 #define LS_PLAN_OPTIONS                                                                            \
     {"backup-every", "TIME", "The time between backups. Default: 1d.",                             \
      .duration_us = &ls_plan.every_us},                                                            \
-    {"backup-at", "HH:MM", "A local time of day at which one is due. Default: 02:00.",             \
+    {"backup-at", "HH:MM", "A local time of day at which a backup is due. Default: 02:00.",             \
      .text = &ls_plan.at},                                                                         \
     {"backup-full-every", "TIME",                                                                  \
      "The time between full backups; those in between are incremental, except in a plain "         \

@@ -20,9 +20,9 @@
 #define LS_BACKUP_NAME_BYTES 16
 #define LS_BACKUP_OUTPUT "mariabackup.txt" /* beside backup.json */
 #define LS_STORE_HELP                                                                              \
-    "DIR is a directory, `s3://BUCKET/PREFIX` or `file:///PATH`, and defaults to `archive-dir` "   \
-    "in the option group `[lockstepctl]`, which can also have the options that begin with `s3-` "  \
-    "or `archive-`."
+    "DIR is the archive: a directory, `s3://BUCKET/PREFIX` or `file:///PATH`. Its default is "     \
+    "`archive-dir` in the option group `[lockstepctl]`. That group can also have the options "     \
+    "that begin with `s3-` or `archive-`."
 
 /* archive-dir in the option files, for free(); NULL if it is not set. */
 char *ls_store_configured(void);

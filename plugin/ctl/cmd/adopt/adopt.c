@@ -243,7 +243,7 @@ static const struct ls_ctl_option options[] = {
     {"health-port", "PORT",
      "As for `init`. Default: 9200, unless the node has Lockstep's endpoint already.",
      .number = &ls_setup_options.health_port},
-    {"force", NULL, "Restart although the cluster cannot spare the node.", .flag = &force},
+    {"force", NULL, "Restart although the cluster cannot do without the node.", .flag = &force},
     LS_SETUP_START_OPTION,
     LS_SETUP_STOP_OPTION,
     {0}};
@@ -653,14 +653,15 @@ static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
 
 const struct ls_ctl_command ls_ctl_adopt_command = {
     .name = "adopt",
-    .summary = "Give a member that came from Galera, or was set up by hand, what init gives",
+    .summary = "Add TLS and the services of init to a node that was set up otherwise",
     .description =
         "Run it as root once on each node and arbitrator of a running Lockstep cluster, in any "
-        "order. The member gets a CA of its own and TLS, and is restarted once, as by `restart`. A "
-        "node also gets `62-lockstep-node.cnf`, the admin login, the status plugin with its health "
-        "endpoint, and the scrub. Its other settings stay. When the last member is adopted, the "
-        "cluster refuses plain connections and the former CA, and every node can `invite`.\n\n"
-        "After an interruption, repeat it. It refuses a node that is not `Synced`.",
+        "order. The member gets TLS and a CA of its own, and restarts once, as with `restart`. A "
+        "data node also gets `62-lockstep-node.cnf`, the admin login, the status plugin with its "
+        "health endpoint, and the scrub. Its other settings stay.\n\n"
+        "When the last member is adopted, the cluster refuses connections without TLS, and "
+        "certificates of the former CA. You can then run `invite` on every node.\n\n"
+        "If the command is interrupted, repeat it. It refuses a node that is not `Synced`.",
     .options = options,
     .flags = LS_CTL_CONNECTS | LS_CTL_CHANGES,
     .run = run,

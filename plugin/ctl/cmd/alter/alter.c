@@ -613,11 +613,12 @@ static int64_t chunk_us = CHUNK_US, chunk_rows, pause_us;
 
 static const struct ls_ctl_option options[] = {
     {"cancel", NULL,
-     "End the table's unfinished change, or any client's plain statement that is building it. "
-     "Takes no CHANGE.",
+     "Cancel the table's unfinished change, or any client's `ALTER TABLE` that is building the "
+     "table. Give no CHANGE.",
      .flag = &cancel},
     {"method", "NAME",
-     "Unless the change is instant, use this method or refuse: instant, online, copy or fenced.",
+     "Use this method, or refuse the change: `instant`, `online`, `copy` or `fenced`. A change "
+     "that can be instant always is.",
      .text = &method},
     {"chunk-time", "TIME",
      "How long copying a chunk should take. Other commits can wait about as long. Default: 40ms.",
@@ -1224,20 +1225,26 @@ const struct ls_ctl_command ls_ctl_alter_command = {
     .max_arguments = 2,
     .summary = "Change a table without stopping the cluster",
     .description =
-        "CHANGE is what follows the table's name in `ALTER TABLE`. The command takes the first "
-        "method that gives that statement's result. `instant` and `online` let writes go on, and "
-        "so does `copy`, which fills a shadow table and repeats every write there by triggers. "
-        "With `fenced`, writes to this table and its parents may wait. The options of a copy put "
-        "that method first. An online or fenced change is a plain statement. The JSON has "
-        "`built_ahead` true if the cluster builds its table ahead, and `blocks_writes` true if all "
-        "writes on all nodes wait for it. The command asks no question; `--dry-run` prints the "
-        "method and what applications will notice.\n\n"
+        "CHANGE is what follows the table's name in `ALTER TABLE`:\n\n"
         "    lockstepctl alter shop.item \"MODIFY price DECIMAL(12,2), ADD INDEX (price)\"\n\n"
-        "An interruption leaves the table intact. Ctrl-C cancels a statement that is built ahead; "
-        "for a copy or a change in steps, repeat the command on any node. One run at a time works "
-        "on a table.\n\n"
-        "It exits with 1 if the change failed and left the table as it was, or if the nodes differ "
-        "after a plain statement.",
+        "The command takes the first of these methods that gives the same result as that "
+        "statement:\n\n"
+        "- `instant` only edits the table's definition.\n"
+        "- `online` runs an ordinary `ALTER TABLE`, during which clients can write to the table.\n"
+        "- `copy` fills a new table, repeats every write there by triggers, and swaps the two "
+        "tables. Clients can write meanwhile. If you give an option for the copy, the command "
+        "tries this method first.\n"
+        "- `fenced` runs an ordinary `ALTER TABLE`, during which writes to the table and to its "
+        "foreign key parents may have to wait.\n\n"
+        "The command asks no question, so run it with `--dry-run` first. That prints the method, "
+        "and what applications will notice. In the JSON, `built_ahead` is true if the nodes build "
+        "the new table while other commits go on. `blocks_writes` is true if all writes on all "
+        "nodes must wait for the change.\n\n"
+        "An interruption leaves the table intact. Ctrl-C cancels a statement whose table is still "
+        "being built. To continue a copy or a change in steps, repeat the command on any node. "
+        "Only one run works on a table at a time.\n\n"
+        "The command exits with 1 if the change has failed and left the table as it was, or if the "
+        "nodes differ after an ordinary `ALTER TABLE`.",
     .options = options,
     .flags = LS_CTL_CONNECTS | LS_CTL_CHANGES,
     .run = run,

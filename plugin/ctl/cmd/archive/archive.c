@@ -359,18 +359,22 @@ const struct ls_ctl_command ls_ctl_archive_command = {
     .max_arguments = 1,
     .summary = "Copy the write-set log to the backups as it grows",
     .description =
-        "`lockstep-archive.service` keeps it running. It copies committed entries once a second to "
-        "a directory, encrypted if the node has `log.key_file`, and every two seconds to `s3://` "
-        "or `file://`. It logs in only to post its lag for `status`, and goes on if it "
-        "cannot. " LS_STORE_HELP "\n\n"
-        "Run it on every node, if DIR is a bucket, or is shared and supports `flock`. One archiver "
-        "writes, and another continues at the same entry when that node's log stops growing.\n\n"
-        "It waits, and reports why, while DIR has no backup, is missing or is another cluster's, "
-        "or while its disk has less than 1 GiB and less than a quarter free. After a gap or a fork "
-        "it waits for a new backup, and then begins a new timeline. It does so at once if the "
-        "archive's end is damaged and the node's log has the newest backup's position. With "
-        "`--once` it exits with 1 at a gap, a fork or another owner, and the JSON has `seqno` and "
-        "`timeline`.",
+        "`lockstep-archive.service` keeps this command running. It copies the committed entries to "
+        "a plain directory once a second, encrypted if the node has `log.key_file`. To an `s3://` "
+        "or `file://` archive it copies them every two seconds. It logs in to the server only to "
+        "report its lag for `status`, and goes on if it cannot. " LS_STORE_HELP "\n\n"
+        "Run it on every node if DIR is a bucket, or a shared directory that supports `flock`. "
+        "Only one archiver writes at a time. If that node's log stops growing, another continues "
+        "at the same entry.\n\n"
+        "The command waits, and reports why, in these cases:\n\n"
+        "- DIR is missing, has no backup, or belongs to another cluster.\n"
+        "- The disk of DIR has less than 1 GiB and less than a quarter of its space free.\n"
+        "- There is a gap between the archive and the node's log, or the archive has commits that "
+        "the cluster lacks. The command then begins a new timeline with the next backup.\n\n"
+        "If the end of the archive is damaged, and the node's log reaches back to the newest "
+        "backup, the command begins a new timeline at once.\n\n"
+        "With `--once`, it exits with 1 if there is a gap, if the archive has commits that the "
+        "cluster lacks, or if it belongs to another cluster. The JSON has `seqno` and `timeline`.",
     .options = options,
     .flags = LS_CTL_CONNECTS | LS_CTL_UNATTENDED,
     .run = run,

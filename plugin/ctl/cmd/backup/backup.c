@@ -487,7 +487,9 @@ static const struct ls_ctl_option options[] = {
     {"take-over", NULL,
      "Make this cluster the owner of another cluster's archive, as after a restore.",
      .flag = &opt.take_over},
-    {"new-archive", NULL, "Begin the option files' archive again, although the cluster had one.",
+    {"new-archive", NULL,
+     "Begin a new archive in the place that the option files name, although the cluster has had "
+     "one before.",
      .flag = &opt.new_archive},
     LS_BUCKET_OPTIONS,
     {0},
@@ -497,16 +499,17 @@ const struct ls_ctl_command ls_ctl_backup_command = {
     .name = "backup",
     .arguments = "[DIR]",
     .max_arguments = 1,
-    .summary = "Take a backup that restore can continue from",
+    .summary = "Take a backup, to which restore can apply the later commits",
     .description =
-        "Copies the local node with `mariabackup`: prepared for a directory, and as a compressed "
-        "stream otherwise. Run it as root on a `Synced` node. A backup that fails is removed. It "
-        "refuses a missing archive, or another cluster's. " LS_STORE_HELP "\n\n"
-        "`mariabackup` logs in with this command's account. Of the `[mariabackup]` group it gets "
-        "only tuning options, such as `parallel` and `use-memory`; one that would change the copy "
-        "gets a warning.\n\n"
-        "The JSON has `name`, `seqno`, `bytes`, `stored` (bytes in the archive) and `base` (the "
-        "backup below an incremental one).",
+        "Run it as root on a `Synced` node. The command copies that node with `mariabackup`. A "
+        "plain directory gets a prepared copy, and any other archive gets a compressed stream. If "
+        "the backup fails, the command removes it. It refuses an archive that is missing, or that "
+        "belongs to another cluster.\n\n" LS_STORE_HELP "\n\n"
+        "`mariabackup` logs in with this command's account. From the option group `[mariabackup]` "
+        "it gets only the options for tuning, such as `parallel` and `use-memory`. The command "
+        "warns about an option there that would change what is copied.\n\n"
+        "The JSON has `name`, `seqno`, `bytes`, and the bytes in the archive as `stored`. For an "
+        "incremental backup, `base` names the backup on which it builds.",
     .options = options,
     .flags = LS_CTL_CONNECTS,
     .run = run,

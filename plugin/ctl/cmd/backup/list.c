@@ -102,11 +102,13 @@ const struct ls_ctl_command ls_ctl_backup_list_command = {
     .max_arguments = 1,
     .summary = "Show from when to when a restore is possible",
     .description =
-        "Lists each backup with the end of the archived log that continues it. It reads little; "
-        "`restore --dry-run` checks every byte. " LS_STORE_HELP "\n\n"
-        "It exits with 1 unless the newest backup is whole and an unbroken log continues it. The "
-        "JSON has `owner` (a cluster state UUID), `keep_for` (seconds, or null) and `backups`, "
-        "each with `name`, `node`, `bytes`, `stored`, `base`, `objects_missing`, "
+        "The command lists each backup, and says how far the archived log continues it. It reads "
+        "only a little of the archive. To check every byte, run `restore --dry-run`. " LS_STORE_HELP
+        "\n\n"
+        "The command exits with 1 unless the newest backup is complete, and the log continues it "
+        "without a gap.\n\n"
+        "The JSON has `owner` (a cluster state UUID), `keep_for` (seconds, or null) and `backups`. "
+        "Each backup has `name`, `node`, `bytes`, `stored`, `base`, `objects_missing`, "
         "`objects_checked`, `seqno`, `time`, `suspect` (it may have lost commits) and `reaches` "
         "(`timeline`, `seqno`, `time`, `segment_missing`, `damaged`).",
     .options = list_options,

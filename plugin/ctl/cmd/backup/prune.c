@@ -322,8 +322,8 @@ static const struct ls_ctl_option prune_options[] = {
     {"keep", "N", "How many newest backups stay. Default: 2, or 1 with `--keep-for`.",
      .number = &opt.keep},
     {"keep-for", "TIME",
-     "Also keep every moment of this last period restorable. Below a day it needs the unit `h`, "
-     "`min` or `s`. Default without `--keep`: the archive's retention.",
+     "Also keep what is needed to restore any moment of this last period. A period below a day "
+     "needs the unit `h`, `min` or `s`. Default without `--keep`: the archive's retention.",
      .text = &opt.keep_for},
     LS_SOURCE_KEY_OPTION,
     LS_BUCKET_OPTIONS,
@@ -335,12 +335,15 @@ const struct ls_ctl_command ls_ctl_backup_prune_command = {
     .arguments = "[DIR]",
     .max_arguments = 1,
     .summary = "Remove old backups, and the log that only they need",
-    .description = "An incremental backup keeps those below it. Unfinished backups are removed "
-                   "too; in a bucket, once they began before all that stay, or a day before the "
-                   "newest. One whose `backup.json` is damaged does not count, and stays with the "
-                   "whole log until it is older than those that are kept. The archiver can keep "
-                   "running. The command refuses another cluster's archive. " LS_STORE_HELP
-                   "\n\nThe JSON has the removed `backups` and `log_bytes`.",
+    .description =
+        "If an incremental backup stays, so do the backups on which it builds. The archiver can "
+        "keep running meanwhile. The command refuses an archive of another cluster. " LS_STORE_HELP
+        "\n\n"
+        "The command also removes unfinished backups. In a bucket, it does so only if they began "
+        "before all backups that stay, or a day before the newest one.\n\n"
+        "A backup whose `backup.json` is damaged does not count as one of those to keep. It stays, "
+        "and so does the whole log, until it is older than all that are kept.\n\n"
+        "The JSON has the removed `backups` and `log_bytes`.",
     .options = prune_options,
     .flags = LS_CTL_CHANGES,
     .run = run_prune,

@@ -493,14 +493,15 @@ const struct ls_ctl_command ls_ctl_backup_run_command = {
     .name = "backup run",
     .summary = "Take, test and prune backups when they are due",
     .description =
-        "`lockstep-backup.timer` runs it every five minutes on each node. It follows the options "
-        "of `backup setup`, and does nothing while another node is at work. Each run reads back "
-        "what the archive could restore, for `status`. It refuses a missing archive, or another "
-        "cluster's.\n\n"
-        "Voters leave the work to a replica for 10 minutes, and the writer to any other node for "
-        "15. A failed backup is repeated after an hour, and sooner by another node. Old backups "
-        "are pruned after a new one, unless the last test has failed.\n\n"
-        "The JSON has the results of the `backup`, `test` and `prune` that ran.",
+        "`lockstep-backup.timer` runs this command every five minutes on each node. It follows the "
+        "options of `backup setup`, and does nothing while another node is doing the work. Each "
+        "run also checks what the archive could restore, which `status` then shows. The command "
+        "refuses an archive that is missing, or that belongs to another cluster.\n\n"
+        "When work is due, a voter waits 10 minutes for a replica to do it, and the writer waits "
+        "15 minutes for any other node. A node repeats a failed backup after an hour, and another "
+        "node may try sooner. After a new backup, the command prunes the old ones, unless the last "
+        "test has failed.\n\n"
+        "The JSON has the results of the `backup`, `test` and `prune` that have run.",
     .flags = LS_CTL_CONNECTS,
     .run = run,
 };

@@ -570,7 +570,7 @@ static const struct ls_ctl_option options[] = {
     {"take-over", NULL,
      "Make this cluster the owner of another cluster's archive, as after a restore.",
      .flag = &opt.take_over},
-    {"new-archive", NULL, "Begin an archive although the cluster has one.",
+    {"new-archive", NULL, "Begin a new archive, although the cluster already has one.",
      .flag = &opt.new_archive},
     {"accept-gaps", NULL, "End the warning about moments that the archive can no longer restore.",
      .flag = &opt.accept_gaps},
@@ -586,14 +586,15 @@ const struct ls_ctl_command ls_ctl_backup_setup_command = {
     .max_arguments = 1,
     .summary = "Turn on the archive, and regular backups, tests and pruning",
     .description =
-        "Tries the archive, writes these options into the `[lockstepctl]` group of an option file, "
-        "starts `" ARCHIVER "` and `" TIMER
-        "`, and takes the first backup unless this node is the writer. Run it as root on each "
-        "node. A later run keeps the options that it is not given. DIR is a directory, "
+        "Run it as root on each node. The command checks that it can use the archive, and writes "
+        "these options into the group `[lockstepctl]` of an option file. It starts `" ARCHIVER
+        "` and `" TIMER "`, and takes the first backup unless this node is the writer. If you run "
+        "it again, it keeps the options that you leave out. DIR is a directory, "
         "`s3://BUCKET/PREFIX` or `file:///PATH`.\n\n"
-        "If `--archive-key-file` is missing and the archive is new, it creates that file. A file "
-        "that the server's user cannot read is copied to `" SECRETS_DIR "`.\n\n"
-        "The JSON has `archive`, `option_file` and that command's `backup`.",
+        "If the archive is new, and the file of `--archive-key-file` does not exist, the command "
+        "creates that file. If the server's user cannot read a file that you name, the command "
+        "copies it to `" SECRETS_DIR "`.\n\n"
+        "The JSON has `archive` and `option_file`, and the result of the first backup as `backup`.",
     .options = options,
     .flags = LS_CTL_CONNECTS | LS_CTL_CHANGES,
     .run = run,

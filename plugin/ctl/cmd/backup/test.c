@@ -364,12 +364,12 @@ const struct ls_ctl_command ls_ctl_backup_test_command = {
     .max_arguments = 1,
     .summary = "Prove that a backup and the archive restore the cluster",
     .description =
-        "Reads one node's definitions and InnoDB tables' checksums at a known seqno, and compares "
-        "them with a temporary restore to that seqno. The system databases are left "
-        "out. " LS_STORE_HELP "\n\n"
-        "It exits with 1 if the two differ, the restore fails or the newest backup is damaged. The "
-        "JSON has `passed`, `backup`, `seqno`, `transactions`, `tables`, `rows` and `differences` "
-        "(`object`, `problem`, `cluster`, `restore`).",
+        "The command reads one node's definitions, and the checksums of its InnoDB tables, at a "
+        "known seqno. It then makes a temporary restore to that seqno, and compares the two. It "
+        "leaves the system databases out. " LS_STORE_HELP "\n\n"
+        "The command exits with 1 if the two differ, if the restore fails, or if the newest backup "
+        "is damaged. The JSON has `passed`, `backup`, `seqno`, `transactions`, `tables`, `rows` "
+        "and `differences` (`object`, `problem`, `cluster`, `restore`).",
     .options = options,
     .flags = LS_CTL_CONNECTS,
     .run = run,

@@ -180,16 +180,18 @@ static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
 const struct ls_ctl_command ls_ctl_diagnose_command = {
     .name = "diagnose",
     .summary = "Say why the cluster is slow now, or write a bug report",
-    .description =
-        "Names the connections whose row locks or metadata locks others wait for, on any node. The "
-        "oldest comes first, with its account, age, waiters and the `KILL`. Then it shows where "
-        "commits spend their time, from half a second of samples. Statements are shown without "
-        "their literals. It says that nothing is slow if no client waits or runs for long, commits "
-        "take under 100 ms, and no node is paused or has 100 write-sets queued.\n\n"
-        "It needs `PROCESS`, and `SUPER` for a report's logs. Root on a node gets an answer even "
-        "if the server has no connection left.\n\n"
-        "It exits with 1 if a blocker is 2 s old, or a node reports a wait or could not be asked, "
-        "unless it has written a `--report`. The JSON has `blockers`, `nodes` and `calm`.",
+    .description = "The command names the connections, on any node, that have a row lock or a "
+                   "metadata lock for which others wait. The oldest comes first. Each is shown "
+                   "with its account, its age, its waiters, and the `KILL` that ends it. The "
+                   "command then takes samples for half a second, and shows where commits spend "
+                   "their time. Statements are shown without their literals.\n\n"
+                   "It says that nothing is slow if no client waits or runs for long, commits take "
+                   "under 100 ms, and no node is paused or has 100 write-sets in its queue.\n\n"
+                   "The account needs `PROCESS`, and also `SUPER` to put the logs into a report. "
+                   "Root on a node gets an answer even if the server has no free connection.\n\n"
+                   "The command exits with 1 if a blocking connection is at least 2 s old, if a "
+                   "node reports a wait, or if a node could not be asked. That does not apply if "
+                   "it has written a `--report`. The JSON has `blockers`, `nodes` and `calm`.",
     .options = options,
     .flags = LS_CTL_CONNECTS,
     .run = run,

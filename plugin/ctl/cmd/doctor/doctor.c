@@ -264,10 +264,11 @@ static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
 const struct ls_ctl_command ls_ctl_doctor_command = {
     .name = "doctor",
     .summary = "Find settings and tables that lose data or speed, each with its fix",
-    .description = "Checks every node of a Lockstep or Galera cluster, and changes nothing. It "
-                   "looks at settings, tables, sequences, events, round trips, the write-set log, "
-                   "TLS and the server's internals. To see all tables, the account needs "
-                   "`REFERENCES` or `SELECT` on `*.*`. It exits with 1 on an error or a warning.",
+    .description = "The command checks every node of a Lockstep or Galera cluster, and changes "
+                   "nothing. It checks settings, tables, sequences, events, network round trips, "
+                   "the write-set log, TLS, and whether the patches fit the server.\n\n"
+                   "To see all tables, the account needs `REFERENCES` or `SELECT` on `*.*`. The "
+                   "command exits with 1 if there is an error or a warning.",
     .options = options,
     .flags = LS_CTL_CONNECTS,
     .run = run,

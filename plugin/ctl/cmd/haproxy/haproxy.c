@@ -235,8 +235,8 @@ static const struct ls_ctl_option options[] = {
     {"health-port", "PORT", "The nodes' health port. Default: what each reports, or else 9200.",
      .number = &health_port},
     {"distribution", "NAME",
-     "Whose user, chroot and log the proxy keeps: `debian`, `rhel`, or `none` if it is not started "
-     "as root, as in a container. Default: this machine's.",
+     "The proxy's distribution, which decides its user, chroot and log: `debian` or `rhel`. Give "
+     "`none` if the proxy is not started as root, as in a container. Default: this machine's.",
      .text = &distribution},
     {"proxy-protocol", NULL,
      "Tell the nodes each client's address, for accounts that are bound to it. They need the "
@@ -452,14 +452,15 @@ const struct ls_ctl_command ls_ctl_haproxy_command = {
     .arguments = "[NAME=HOST[:PORT]...]",
     .max_arguments = SIZE_MAX,
     .summary = "Print the HAProxy configuration for this cluster",
-    .description =
-        "This `haproxy.cfg` sends writes to the writer and reads to the other nodes. It lists "
-        "every data node, also a missing one. Run it on any node, and again after `join`, `remove` "
-        "or `move`.\n\n"
-        "If the proxy reaches the nodes at other addresses than they announce, give those as "
-        "arguments. The command then connects to none.\n\n"
-        "It needs no privilege, and refuses without quorum, or if a node does not accept the PROXY "
-        "protocol. The JSON has `configuration`, or the two parts of the `commands`.",
+    .description = "The printed `haproxy.cfg` has one port that leads to the writer, and one for "
+                   "reads on the other nodes. It lists every data node, even a missing one. Run "
+                   "the command on any node, and run it again after `join`, `remove` or `move`:\n\n"
+                   "    lockstepctl haproxy >haproxy.cfg\n\n"
+                   "If the proxy reaches the nodes at other addresses than they announce, give "
+                   "those as arguments. The command then connects to no node.\n\n"
+                   "It needs no privilege. It refuses if the node has no quorum, or if you ask for "
+                   "the PROXY protocol and a node does not accept that. The JSON has "
+                   "`configuration`, or with `--runtime` the two parts of the `commands`.",
     .options = options,
     .flags = LS_CTL_CONNECTS,
     .run = run,

@@ -475,16 +475,17 @@ const struct ls_ctl_command ls_ctl_init_command = {
     .max_arguments = 1,
     .summary = "Make this machine's server the first node of a new cluster",
     .description =
-        "Creates a CA and this node's certificate, writes `62-lockstep-node.cnf` beside MariaDB's "
-        "other option files, restarts the server as a cluster of one node, and creates the admin "
-        "login. The server keeps its databases. Run it as root, and then `invite` nodes.\n\n"
-        "It first checks that `mariadbd` reads the new file, and that no other overrides it. It "
-        "prints what `migrate check` would find, and on a terminal asks whether to go on. "
-        "With `log_bin`, it also sets `log_slave_updates`.\n\n"
+        "Run it as root. The command creates a CA and this node's certificate, and writes "
+        "`62-lockstep-node.cnf` beside MariaDB's other option files. It then restarts the server "
+        "as a cluster of one node, and creates the admin login. The server keeps its databases. "
+        "Add further nodes with `invite`.\n\n"
+        "Before that, it checks that `mariadbd` reads the new file, and that no other file "
+        "overrides it. It prints what `migrate check` would find, and on a terminal it asks "
+        "whether to go on. If the server has `log_bin`, the command also sets `log_slave_updates`. "
         "After a `restore`, it takes the former cluster's settings out of the option files.\n\n"
-        "After an interruption, repeat it. On a node of that cluster it changes nothing, and exits "
-        "with 1 unless the node is `Synced`. It refuses a server of another cluster, and a machine "
-        "that a cluster still dials.",
+        "If the command is interrupted, repeat it. On a node that is already in this cluster, it "
+        "changes nothing, and exits with 1 unless the node is `Synced`. It refuses a server of "
+        "another cluster, and a machine to which another cluster still tries to connect.",
     .options = ls_setup_option_table,
     .flags = LS_CTL_CONNECTS | LS_CTL_CHANGES,
     .run = run,

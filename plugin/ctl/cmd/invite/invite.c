@@ -30,8 +30,9 @@ static bool arbitrator, cancel, serve;
 
 static const struct ls_ctl_option options[] = {
     {"arbitrator", NULL, "Invite an arbitrator.", .flag = &arbitrator},
-    {"valid", "TIME", "Its lifetime, up to 7 days. Default: 1 h.", .duration_us = &valid_us},
-    {"listen-port", "PORT", "The port that the joiner dials. Default: 4568.",
+    {"valid", "TIME", "How long the invitation is valid, at most 7 days. Default: 1 h.",
+     .duration_us = &valid_us},
+    {"listen-port", "PORT", "The port to which the new machine connects. Default: 4568.",
      .number = &listen_port},
     {"cancel", NULL, "Cancel this node's invitations, which closes that port.", .flag = &cancel},
     {"serve", NULL, "Make no invitation, and run the background process in the foreground.",
@@ -205,11 +206,11 @@ static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
 const struct ls_ctl_command ls_ctl_invite_command = {
     .name = "invite",
     .summary = "Print the line with which one more node joins the cluster",
-    .description = "Run it as root on any data node that `init`, `join` or `adopt` has set up, and "
-                   "the printed line on the new machine. The invitation works once; until then it "
-                   "is a password for all data.\n\n"
-                   "A background process answers joiners until the last invitation has expired. It "
-                   "logs to `" LOG_FILE "`. A reboot cancels all invitations.",
+    .description = "Run it as root on any data node that `init`, `join` or `adopt` has set up. "
+                   "Then run the printed line on the new machine. An invitation works once. Keep "
+                   "it secret until then, because anyone who has it can join and read all data.\n\n"
+                   "A background process answers the joining machines until the last invitation "
+                   "has expired. It logs to `" LOG_FILE "`. A reboot cancels all invitations.",
     .options = options,
     .flags = LS_CTL_CONNECTS,
     .run = run,

@@ -678,24 +678,26 @@ const struct ls_ctl_command ls_ctl_join_command = {
     .max_arguments = SIZE_MAX,
     .summary = "Make this machine a node or the arbitrator of the cluster that has invited it",
     .description =
-        "Checks the inviter's CA against the invitation, gets a certificate for a key that stays "
-        "on this machine, writes `62-lockstep-node.cnf`, restarts the server, and waits until it "
-        "is `Synced` and its start script has ended. For an arbitrator it writes "
-        "`/etc/default/garb`. Run it as root. With `-`, it reads the invitation from standard "
-        "input, hidden from other users.\n\n"
-        "It copies any backup options, key and credentials from the inviter, and runs `backup "
-        "setup`; `status` warns if that fails.\n\n"
-        "On a server of a newer series than the cluster's, it runs `mariadb-upgrade`. It refuses "
-        "an older series, and a server without the cluster's encryption keys.\n\n"
-        "An SST replaces the server's databases and accounts. If it has its own, the command names "
-        "them and asks. `--dry-run` leaves the invitation unused.\n\n"
-        "On a stopped server without data, it offers to take another cluster's settings out of the "
-        "option files.\n\n"
-        "After an interruption, repeat it. On a machine that is set up, it needs no invitation: it "
-        "starts the server if need be, or else adds the current members to "
-        "`wsrep_cluster_address`.\n\n"
-        "It exits with 2 if the invitation is cut short, and refuses one that is expired, used or "
-        "another cluster's.",
+        "Run it as root, with the line that `invite` has printed. If INVITATION is `-`, the "
+        "command reads it from standard input, where other users cannot see it.\n\n"
+        "The command checks that the inviting node has the CA which the invitation names, and gets "
+        "a certificate from it. The private key stays on this machine. It then writes "
+        "`62-lockstep-node.cnf`, restarts the server, and waits until the node is `Synced` and its "
+        "start script has ended. For an arbitrator it writes `/etc/default/garb` instead.\n\n"
+        "The node receives an SST, which replaces its databases and accounts. If it has any of its "
+        "own, the command names them and asks first. `--dry-run` does not use the invitation "
+        "up.\n\n"
+        "If the cluster has backups, the command copies their options, key and credentials, and "
+        "runs `backup setup`. `status` warns if that has failed. If the server is of a newer "
+        "MariaDB series than the cluster, the command runs `mariadb-upgrade`. If the server is "
+        "stopped, has no data, and has another cluster's settings in its option files, the command "
+        "offers to take those out.\n\n"
+        "It refuses a server of an older series, a server that lacks the cluster's encryption "
+        "keys, and an invitation that has expired, was used, or is for another cluster. It exits "
+        "with 2 if the invitation is incomplete.\n\n"
+        "If the command is interrupted, repeat it. On a machine that has already joined, it needs "
+        "no invitation. It then starts the server if that is stopped, and otherwise adds the "
+        "current members to `wsrep_cluster_address`.",
     .options = ls_setup_option_table,
     .flags = LS_CTL_CONNECTS | LS_CTL_CHANGES,
     .run = run,

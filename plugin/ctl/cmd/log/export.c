@@ -243,15 +243,16 @@ const struct ls_ctl_command ls_ctl_log_export_command = {
     .min_arguments = 1,
     .max_arguments = 1,
     .summary = "Write transactions as a binary log for mariadb-binlog",
-    .description = "The new file gets what `log` lists. The same seqnos give the same bytes on "
-                   "every node, and are the GTIDs' sequence numbers. The file has rows and "
-                   "passwords in clear, so only its owner may read it. An error removes it.\n\n"
-                   "DDL that failed is left out, with a warning. Below cluster format 4 the log "
-                   "lacks the errors that `wsrep_ignore_apply_errors` hides, so such a statement "
-                   "is exported and fails in a replay.\n\n"
+    .description = "The command writes the transactions that `log` would list into a new file. "
+                   "Each GTID has the seqno as its sequence number, and the same seqnos give the "
+                   "same file on every node. The file has rows and passwords in clear text, so "
+                   "only its owner may read it. After an error, the command removes the file.\n\n"
+                   "DDL that has failed is left out, with a warning. A log from below cluster "
+                   "format 4 lacks the errors that `wsrep_ignore_apply_errors` has hidden. Such a "
+                   "statement is exported, and fails when you replay the file.\n\n"
                    "A node with `wsrep_gtid_mode=ON` refuses the GTIDs of any binary log, with "
-                   "error 1231 for `server_id`. For it, pass the output of mariadb-binlog through "
-                   "`grep -aEv '^/.M?!100001 SET @@session'`.\n\n"
+                   "error 1231 for `server_id`. To replay the file there, pass the output of "
+                   "mariadb-binlog through `grep -aEv '^/.M?!100001 SET @@session'`.\n\n"
                    "The JSON has `transactions`, `first_seqno`, `last_seqno` and `bytes`.",
     .options = options,
     .flags = LS_CTL_CONNECTS,

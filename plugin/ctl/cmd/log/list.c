@@ -152,8 +152,8 @@ static const struct ls_ctl_option log_options[] = {
      "tables does.",
      .flag = &opt.failed},
     {"unconfirmed", NULL,
-     "Also list a stopped node's uncertified write-sets, and DDL whose outcome it lacks, as "
-     "uncertain. After a power cut, clients may have seen them commit.",
+     "Also list the write-sets that a stopped node had not certified yet, and DDL whose result its "
+     "log lacks. They are marked as uncertain. After a power cut, their clients may have got OK.",
      .flag = &opt.unconfirmed},
     {"follow", NULL, "Wait for new transactions.", .flag = &opt.follow, .letter = 'f'},
     LS_SOURCE_OPTIONS,
@@ -165,19 +165,22 @@ const struct ls_ctl_command ls_ctl_log_command = {
     .name = "log",
     .summary = "List the committed transactions in the write-set log",
     .description =
-        "Prints each one's seqno, time, origin, tables, row counts and statements. It reads the "
-        "files of a running or stopped node or an archive, as root or the server's user, and takes "
-        "no lock. A streaming transaction appears once, at its commit. "
-        "A statement ends at the first quote after a "
-        "word like `IDENTIFIED` or `PASSWORD`; an `UPDATE` goes on with its "
-        "`WHERE`.\n\n" LS_MOMENT_HELP "\n\n"
+        "The command prints each transaction's seqno, time, origin, tables, numbers of rows and "
+        "statements. Run it as root or as the server's user. It reads the files of a running or "
+        "stopped node, or an archive, and takes no lock. A streaming transaction appears once, at "
+        "its commit.\n\n"
+        "    lockstepctl log --since \"30 minutes ago\" --table shop.orders\n\n"
+        "To hide passwords, the command cuts a statement at the first quote after a word such as "
+        "`IDENTIFIED` or `PASSWORD`. It still shows the `WHERE` of an `UPDATE`.\n\n" LS_MOMENT_HELP
+        "\n\n"
         "`--json` prints one line for each transaction, with `seqno`, `time`, `unix_time`, "
         "`cluster_uuid`, `node`, `ddl`, `failed`, `uncertain`, `rows`, `tables` (`schema`, "
         "`table`, `inserted`, `updated`, `deleted`), `statement_count` and the first 100 "
-        "`statements`. With `--follow` this is a change feed, about a second behind. Resume it on "
-        "any node with `--seqno N-`; it fails if that log does not reach back to N.\n\n"
-        "It exits with 1 if the log ends before the last seqno asked for, or before the outcome of "
-        "a DDL statement.",
+        "`statements`. With `--follow`, that is a feed of changes which lags by about a second. "
+        "You can resume it on any node with `--seqno N-`, which fails if that node's log does not "
+        "reach back to N.\n\n"
+        "The command exits with 1 if the log ends before the last seqno that you have asked for, "
+        "or does not yet say whether a DDL statement has succeeded.",
     .options = log_options,
     .flags = LS_CTL_CONNECTS,
     .run = run_log,
@@ -193,14 +196,16 @@ const struct ls_ctl_command ls_ctl_log_show_command = {
     .max_arguments = 1,
     .summary = "Print a transaction's rows before and after",
     .description =
-        "The log has no column names, so they come from the server. Without one, or if the table "
-        "was altered since, the columns are numbered, and a negative integer is followed by its "
-        "unsigned value. A `TIMESTAMP` is in UTC, a `SET` is its number, and text that is neither "
-        "ASCII nor Unicode is hexadecimal. Numbered columns of text, `INET4`, `INET6` and `UUID` "
-        "show their stored bytes.\n\n"
-        "`--json` prints the line of `log`, then one for each row, with `seqno`, `change`, "
-        "`schema`, `table`, `before` and `after`. A value is null, an integer, a string or "
-        "`{\"hex\": ...}`. It exits with 1 if the seqno commits nothing.",
+        "The log has no column names, so the command asks the server for them. If it reaches no "
+        "server, or if the table was altered since, it numbers the columns instead. It then does "
+        "not know their exact types: it follows a negative integer with its unsigned value, and "
+        "shows the stored bytes of a text, `INET4`, `INET6` or `UUID`.\n\n"
+        "A `TIMESTAMP` is shown in UTC, and a `SET` as its number. Text that is neither ASCII nor "
+        "Unicode is shown in hexadecimal.\n\n"
+        "`--json` prints the transaction's line as `log` does. One line for each row follows, with "
+        "`seqno`, `change`, `schema`, `table`, `before` and `after`. A value is null, an integer, "
+        "a string or `{\"hex\": ...}`. The command exits with 1 if nothing was committed at that "
+        "seqno.",
     .options = show_options,
     .flags = LS_CTL_CONNECTS,
     .run = run_show,

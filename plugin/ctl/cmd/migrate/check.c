@@ -19,8 +19,9 @@ static const struct ls_ctl_option options[] = {
     {"to", "PROVIDER", "`lockstep` or `galera`. Default: the one not in use.",
      .text = &ls_migrate_to},
     {"other-engines", "VALUE",
-     "The `cluster.other_engines` that you will set. Without it, a Galera cluster's table outside "
-     "InnoDB is a blocker. With `keep`, no such table of a single server or a dump is.",
+     "The `cluster.other_engines` that you will set. Without this option, a table outside InnoDB "
+     "blocks the switch of a Galera cluster. With `keep`, such a table is no obstacle in a single "
+     "server or a dump either.",
      .text = &other_engines},
     {0}};
 
@@ -226,15 +227,16 @@ const struct ls_ctl_command ls_ctl_migrate_check_command = {
     .max_arguments = 1,
     .summary = "Check a single server, a dump or a Galera cluster before it moves",
     .description =
-        "Of a single server or of a dump, it lists all that needs a decision before the data "
+        "For a single server or a dump, the command lists all that you must decide before the data "
         "moves into a cluster. `DUMP` is a file of SQL, which may be compressed with gzip or zstd, "
-        "or `-` for standard input. It tries the definitions in a temporary `mariadbd` of this "
-        "machine.\n\n"
-        "Of a cluster, it shows what a switch between Galera and Lockstep would change. It "
-        "reads every node's settings and the schema, and lists blockers, warnings and what will "
-        "behave differently. Towards Lockstep it times a local sync and a round trip, and says "
-        "what commits and causal reads will cost. It also previews the steps of `migrate fence`, "
-        "which comes next.\n\nIt changes nothing, and exits with 1 on a blocker or an error.",
+        "or `-` for standard input. The command tries the definitions in a temporary `mariadbd` of "
+        "this machine.\n\n"
+        "For a cluster, it shows what a switch between Galera and Lockstep would change. It reads "
+        "the schema and every node's settings, and lists the blockers, the warnings and what will "
+        "behave differently. Before a switch to Lockstep, it also times a disk sync and a network "
+        "round trip, and says what commits and causal reads will cost. It ends with the steps of "
+        "`migrate fence`, which you run next.\n\n"
+        "The command changes nothing. It exits with 1 if there is a blocker or an error.",
     .options = options,
     .flags = LS_CTL_CONNECTS,
     .run = run,

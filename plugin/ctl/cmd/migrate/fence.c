@@ -409,13 +409,13 @@ const struct ls_ctl_command ls_ctl_migrate_fence_command = {
     .name = "migrate fence",
     .summary = "Stop all writes, bring the nodes to one position, and list the next steps",
     .description =
-        "Sets `wsrep_reject_queries` on every node, waits until all have the same seqno, and "
-        "isolates them, so that they keep it while they are stopped. To roll back an open "
-        "streaming transaction, it closes all client connections. The outage begins with this "
-        "command.\n\n"
-        "A fenced Lockstep node refuses to start until `migrate switch` has run on it.\n\n"
-        "After an interruption, repeat it. The account needs `SUPER`, `RELOAD`, and `SELECT` on "
-        "`mysql.wsrep_streaming_log`.",
+        "The outage begins with this command. It sets `wsrep_reject_queries` on every node, and "
+        "waits until all have the same seqno. It then isolates the nodes from each other, so that "
+        "they keep that seqno while you stop them. If a streaming transaction is open, the command "
+        "closes all client connections to roll it back.\n\n"
+        "Afterwards a Lockstep node refuses to start until you have run `migrate switch` on it.\n\n"
+        "If the command is interrupted, repeat it. The account needs `SUPER`, `RELOAD`, and "
+        "`SELECT` on `mysql.wsrep_streaming_log`.",
     .options = fence_options,
     .flags = LS_CTL_CONNECTS | LS_CTL_CHANGES,
     .run = run_fence,
@@ -424,9 +424,8 @@ const struct ls_ctl_command ls_ctl_migrate_fence_command = {
 const struct ls_ctl_command ls_ctl_migrate_unfence_command = {
     .name = "migrate unfence",
     .summary = "Call off a migration before any node is stopped",
-    .description =
-        "Undoes `migrate fence`, also one that was interrupted: the nodes form a primary "
-        "component again and accept clients.",
+    .description = "The command undoes `migrate fence`, even one that was interrupted. The nodes "
+                   "form a primary component again, and accept clients.",
     .options = unfence_options,
     .flags = LS_CTL_CONNECTS | LS_CTL_CHANGES,
     .run = run_unfence,

@@ -26,7 +26,8 @@ static const char *config;
 
 static const struct ls_ctl_option options[] = {
     {"config", "FILE",
-     "The daemon's configuration. With this, no service is enabled. Default: `" CONFIG "`.",
+     "The daemon's configuration file. With this option, the command enables no service. Default: "
+     "`" CONFIG "`.",
      .text = &config},
     {0}};
 
@@ -216,11 +217,12 @@ const struct ls_ctl_command ls_ctl_migrate_health_command = {
     .min_arguments = 1,
     .max_arguments = SIZE_MAX,
     .summary = "Keep the health checks of this node working under Galera",
-    .description = "Run it as root, as `migrate fence --to galera` prints it. It configures and "
-                   "enables `lockstep-health`. If the daemon has no password file, it creates one, "
-                   "and an account without privileges.\n\n"
-                   "It takes `writer-after`, and the daemon's settings that the status plugin has "
-                   "too, such as `port`. It can be repeated.",
+    .description =
+        "Run it as root, with the arguments that `migrate fence --to galera` has printed. The "
+        "command configures and enables the daemon `lockstep-health`. If that has no password "
+        "file, the command creates one, and an account without privileges.\n\n"
+        "A SETTING is `writer-after`, or one of the daemon's settings that the status plugin has "
+        "too, such as `port`. You can repeat the command.",
     .options = options,
     .flags = LS_CTL_CONNECTS | LS_CTL_CHANGES,
     .run = run,

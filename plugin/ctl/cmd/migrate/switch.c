@@ -341,8 +341,8 @@ static const struct ls_ctl_option options[] = {
      "fence` prints.",
      .text = &position_text},
     {"bootstrap", NULL,
-     "This node will be bootstrapped. With `--position`, mark it as safe for that; "
-     "without, check that it stopped last.",
+     "You will bootstrap this node. With `--position`, the command marks it as safe for that. "
+     "Otherwise it checks that this node has stopped last.",
      .flag = &bootstrap},
     {"rebuild", NULL,
      "Discard this node's position, so that it receives an SST. Commits that only this node has "
@@ -792,13 +792,16 @@ const struct ls_ctl_command ls_ctl_migrate_switch_command = {
     .name = "migrate switch",
     .summary = "Prepare this stopped node for the other provider",
     .description =
-        "Run it as root on each node, after a clean shutdown. It checks the position in "
+        "Run it as root on each node, after a clean shutdown. The command checks the position in "
         "`grastate.dat`, removes the write-set log and `galera.cache`, and changes "
-        "`wsrep_provider` in the option files. Towards Lockstep it loads the status plugin. "
-        "Towards Galera it removes that plugin, its settings and Lockstep's own options, and sets "
-        "`innodb_flush_log_at_trx_commit=1`. Old lines stay as comments.\n\n"
-        "A node that went past its fence loses its position, and receives an SST.\n\n"
-        "It can be repeated, also towards the former provider, which lifts this node's fence.",
+        "`wsrep_provider` in the option files. The old lines stay there as comments.\n\n"
+        "For Lockstep, it also adds the status plugin. For Galera, it removes that plugin, the "
+        "plugin's settings and Lockstep's own options, and sets "
+        "`innodb_flush_log_at_trx_commit=1`.\n\n"
+        "If the node has committed anything since `migrate fence`, it loses its position, and "
+        "receives an SST.\n\n"
+        "You can repeat the command. You can also run it for the former provider, which lets this "
+        "node start with that one again.",
     .options = options,
     .flags = LS_CTL_CHANGES,
     .run = run,

@@ -257,13 +257,15 @@ static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
 const struct ls_ctl_command ls_ctl_migrate_verify_command = {
     .name = "migrate verify",
     .summary = "Wait for the switched cluster, check it, and report the length of the outage",
-    .description = "Waits until every fenced node runs the new provider, is `Synced`, continues "
-                   "the fenced position and has applied a `DROP DATABASE IF EXISTS` of a random "
-                   "name, for which the account needs `DROP`. It names the nodes that have "
-                   "received an SST, and compares no rows. Towards Galera it also waits until the "
-                   "nodes' health endpoints answer, and name one writer.\n\n"
-                   "Started right after `migrate fence`, it measures the time from the fence to "
-                   "the first commit; started later, an upper bound. It can be repeated.",
+    .description =
+        "The command waits until every node that `migrate fence` has stopped runs the new "
+        "provider, is `Synced`, and continues from the position at which it was stopped. Each must "
+        "also apply a `DROP DATABASE IF EXISTS` of a random name, for which the account needs "
+        "`DROP`. After a switch to Galera, the command also waits until the nodes' health "
+        "endpoints answer, and name one writer. It names the nodes that have received an SST. It "
+        "compares no rows.\n\n"
+        "If you start it right after `migrate fence`, it measures the time from that command to "
+        "the first commit. If you start it later, it gives an upper bound. You can repeat it.",
     .options = options,
     .flags = LS_CTL_CONNECTS,
     .run = run,

@@ -227,17 +227,16 @@ static const struct ls_ctl_option options[] = {
      "marks the node as safe to bootstrap.",
      .text = &start_command},
     {"keep-commits", NULL,
-     "Where `grastate.dat` is missing or names no or another cluster, continue the write-set log's "
-     "cluster, with all of the log's commits. Not for a node that was inconsistent or restored "
-     "from a backup.",
+     "Continue the cluster of the write-set log, with all of the log's commits, although "
+     "`grastate.dat` is missing or does not name that cluster. Do not use this on a node that was "
+     "inconsistent, or was restored from a backup.",
      .flag = &keep_commits},
     {"without-arbitrator", NULL,
      "Go on without an arbitrator that is gone for good. The commits that only it has are lost.",
      .flag = &without_arbitrator},
     {"force", NULL,
-     "Go on although another survivor has newer data, the survivors have a quorum, or this node "
-     "has "
-     "no position or a DDL mismatch.",
+     "Go on although another survivor has newer data, the survivors have a quorum, this node has "
+     "no position, or DDL has had another result on this node than on others.",
      .flag = &force},
     {0}};
 
@@ -763,23 +762,27 @@ const struct ls_ctl_command ls_ctl_recover_command = {
     .max_arguments = SIZE_MAX,
     .summary = "Continue the cluster from a survivor after quorum is lost for good",
     .description =
-        "Shows what each survivor has and what would be lost, then asks. It compares this node, "
-        "every member that it reaches by SQL, and the stopped survivors whose `position --json` is "
-        "given as a file:\n\n"
+        "The command shows what each surviving node has and what would be lost, and then asks. It "
+        "compares this node with every member that it reaches by SQL. To include a survivor that "
+        "is stopped, give the output of its `position --json` as a file:\n\n"
         "    lockstepctl recover <(ssh -n db2 lockstepctl position --json)\n\n"
-        "If this node accepts SQL connections, it sets `pc.bootstrap` on the running survivor with "
-        "the newest data, which needs `SUPER`. If this node is stopped, it marks `grastate.dat` "
-        "and starts the server; in a container it first stops a server that waits for quorum. The "
-        "node first fetches the commits that only a running arbitrator has; a stopped node does "
-        "not start without its answer. The command refuses if a primary component exists, another "
-        "survivor has newer data, this node's data may be incomplete, or the survivors have a "
-        "quorum.\n\n"
-        "On a replica it says up to which time the site has commits, and makes it the primary "
-        "site, without waiting for an arbitrator. The former site takes no more writes once it "
-        "reaches this one.\n\n"
-        "The JSON has `survivors`, `source`, `seqno`, `lost`, `missing`, `arbitrators`, `quorum`, "
-        "`done` and, if another node should be the source, `better`. A takeover adds `site`, and "
-        "if known the Unix times `last_commit_time` and `complete_until`.",
+        "If this node accepts SQL connections, the command sets `pc.bootstrap` on the running "
+        "survivor with the newest data. The account needs `SUPER` for that. If this node is "
+        "stopped, the command marks it as safe to bootstrap in `grastate.dat`, and starts the "
+        "server. In a container, it first stops a server that is waiting for a quorum.\n\n"
+        "If a running arbitrator has commits that the chosen node lacks, the node first fetches "
+        "them. A stopped node does not start until the arbitrator has answered.\n\n"
+        "The command refuses in these cases:\n\n"
+        "- A primary component exists, or the survivors have a quorum.\n"
+        "- Another survivor has newer data.\n"
+        "- This node's data may be incomplete.\n\n"
+        "On a replica, the command makes that replica's site the primary one. It first says up to "
+        "which time the site has all commits, and it waits for no arbitrator. The former primary "
+        "site stops taking writes only when it reaches the new one.\n\n"
+        "The JSON has `survivors`, `source`, `seqno`, `lost`, `missing`, `arbitrators`, `quorum` "
+        "and `done`. If you should recover from another node, `better` names it. On a replica the "
+        "JSON also has `site`, and the Unix times `last_commit_time` and `complete_until` if they "
+        "are known.",
     .options = options,
     .flags = LS_CTL_CONNECTS | LS_CTL_CHANGES,
     .run = run,

@@ -493,13 +493,15 @@ const struct ls_ctl_command ls_ctl_remove_command = {
     .max_arguments = 1,
     .summary = "Take a node out of the cluster, whether it runs or not",
     .description =
-        "`NODE` is its name, UUID or replication address. A running node is evicted first; its "
-        "server stays up, takes no queries, and keeps its data. The admin login gets a new "
-        "password. The cluster then refuses the node, its certificate and its CA for good, but not "
-        "the nodes that it has invited. The command prints the steps left for that machine and a "
-        "proxy.\n\n"
-        "It refuses an eviction that would leave no quorum of the expected nodes, or no `Synced` "
-        "data node. It needs `SUPER`, and all privileges to change the password.",
+        "`NODE` is the node's name, UUID or replication address. If the node is running, the "
+        "command first evicts it. Its server stays up and keeps its data, but answers no "
+        "queries.\n\n"
+        "From then on the cluster refuses that node, its certificate and its CA. The nodes that it "
+        "has invited are not affected. The admin login gets a new password. The command prints "
+        "what is left for you to do on that machine and on the proxies.\n\n"
+        "It refuses to evict a node if the rest would not be a quorum of the expected nodes, or if "
+        "no `Synced` data node would be left. The account needs `SUPER`, and all privileges to "
+        "change the password.",
     .options = options,
     .flags = LS_CTL_CONNECTS | LS_CTL_CHANGES,
     .run = run,

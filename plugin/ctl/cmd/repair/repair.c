@@ -520,17 +520,20 @@ const struct ls_ctl_command ls_ctl_repair_command = {
     .max_arguments = SIZE_MAX,
     .summary = "Make rows that differ equal on all nodes while writes go on",
     .description =
-        "Compares the nodes as `verify` does, and without arguments their accounts too. It shows "
-        "which rows it would change where, and asks. It then gives each table the rows of a node "
-        "that the majority agrees with in all of them, saves the old ones, and compares again. "
-        "Commits are paused briefly for each batch of rows, so no write is lost. No trigger and no "
-        "cascade runs.\n\n"
-        "It needs `--from` for accounts, if there is no such node, or if a node would lose much of "
-        "a table. It touches a table that the scrub excludes, or that is not InnoDB, only if you "
-        "name it. For what it cannot repair, it names the node to rebuild. The account needs all "
+        "The command compares the nodes as `verify` does. Without arguments it compares their "
+        "accounts too. It shows which rows it would change on which node, and asks.\n\n"
+        "For each table it takes a node that agrees with the majority in every row, and copies "
+        "that node's rows to the nodes that differ. It saves the old rows in a file, and compares "
+        "the nodes again. It briefly pauses all commits for each batch of rows, so no write is "
+        "lost. It fires no trigger and no cascade.\n\n"
+        "You must name the right node with `--from` to repair accounts, if no node agrees with the "
+        "majority in every row, or if a node would lose much of a table. The command changes a "
+        "table that the scrub excludes, or one outside InnoDB, only if you name that table. If it "
+        "cannot repair something, it says which node to rebuild. The account needs all "
         "privileges.\n\n"
-        "It exits as a final `verify` would, or with 4 if it could repair nothing. The JSON has "
-        "`result`, `plan`, `repaired`, `saved`, `excluded`, and what remains as `differences`.",
+        "The command exits with 4 if it could repair nothing, and otherwise as a final `verify` "
+        "would. The JSON has `result`, `plan`, `repaired`, `saved`, `excluded`, and the remaining "
+        "`differences`.",
     .options = options,
     .flags = LS_CTL_CONNECTS | LS_CTL_CHANGES,
     .run = run,

@@ -664,8 +664,8 @@ static const struct ls_ctl_option options[] = {
      .flag = &opt.tables.replace},
     {"before", "SEQNO", "Restore everything before this seqno.", .text = &opt.before},
     {"to", "TIME",
-     "Stop before the first transaction of this time or later. `latest` is all that the archive "
-     "has, and then the local node's log.",
+     "Stop before the first transaction of this time or later. `latest` restores all that the "
+     "archive has, and then the later commits in the local node's log.",
      .text = &opt.to},
     {"timeline", "N",
      "Follow this timeline, even if it is not the local node's history. 0 allows any timeline. "
@@ -681,33 +681,39 @@ const struct ls_ctl_command ls_ctl_restore_command = {
     .max_arguments = 1,
     .summary = "Restore a table, a database or all data as of a time or seqno",
     .description =
-        "Copies a backup and replays the archived log in a temporary `mariadbd` without a network, "
-        "which must be of the backup's release series. With `--datadir` it does not touch a "
-        "running cluster. The "
-        "result has a new cluster state UUID and no write-set log, and belongs to the server's "
-        "user. " LS_STORE_HELP "\n\n" LS_MOMENT_HELP "\n\n"
-        "It first reads the backup and every needed entry, where `--dry-run` stops; otherwise a "
-        "bucket's backup is checked as it is fetched. It refuses a gap, corruption, a missing key, "
-        "DDL of unknown outcome, and a point beyond the archive or not proven to be of the local "
-        "node's history. If a statement has a different outcome than the log records, it removes "
-        "the files and exits with 3. If the backup may have lost commits, the point may lack "
-        "commits, or the server cannot read a table, it keeps the files and exits with 1.\n\n"
-        "The JSON has `restored`, `backup`, `timeline`, `seqno`, `transactions`, `cluster_uuid`, "
-        "`suspect`, `incomplete`, `unreadable` (tables), `transparent` and `other_engines` (null "
-        "if unknown), and the transactions on both sides of the point as `last` and `next`.\n\n"
-        "With `--table` it copies InnoDB tables from the temporary server into the cluster, with "
-        "their foreign keys, triggers and history, and compares their checksums before they get "
-        "their names. It refuses an existing table without `--replace`. `DB.*` adds sequences, "
-        "views, routines and events, passes over what exists, and names each object that is not as "
-        "it was. That gives the exit code 1, as does a broken view or a row without its parent. "
-        "With `--as`, a database's objects refer to each other in the copy, and its events are "
-        "disabled.\n\n"
-        "In place of `cluster_uuid` the JSON then has `tables` (`name`, `rows`, "
-        "`versions_left_out`), `broken_keys`, `broken_views` and `dropped_triggers` (`name`, "
-        "`definition`). With `kind` and `name`, it has the other restored `objects`, those "
-        "`not_restored` (`reason`), and those still `missing` beside a named table. For a database "
-        "under another name, it has `keys_left_out`, `unreadable_views`, and the objects that use "
-        "`other_databases` (`databases`).",
+        "The command copies a backup, and replays the archived log on it in a temporary `mariadbd` "
+        "that has no network. That server must be of the backup's release series. " LS_STORE_HELP
+        "\n\n"
+        "    lockstepctl restore --before 4711 --table shop.orders\n"
+        "    lockstepctl restore --to latest --datadir /var/tmp/copy\n\n" LS_MOMENT_HELP "\n\n"
+        "The command first checks the backup and each log entry that it needs, and `--dry-run` "
+        "stops after that. Without `--dry-run`, a backup in a bucket is checked while it is "
+        "fetched. The command refuses if it finds a gap, corruption, a missing key, or DDL whose "
+        "result the log lacks. It also refuses a point beyond the end of the archive, or one that "
+        "it cannot prove to be in the local node's history.\n\n"
+        "If a replayed statement has another result than in the cluster, the command removes its "
+        "files, and exits with 3. If the result may lack commits, or if the server cannot read a "
+        "table, the command keeps the files, and exits with 1.\n\n"
+        "With `--datadir`, the command does not touch a running cluster. The new data directory "
+        "belongs to the server's user, and has a new cluster state UUID and no write-set log.\n\n"
+        "With `--table`, the command copies InnoDB tables into the running cluster, with their "
+        "foreign keys, triggers and history. It compares their checksums before it gives them "
+        "their names. It refuses to overwrite a table unless you give `--replace`. `DB.*` also "
+        "restores sequences, views, routines and events. It leaves existing objects alone, and "
+        "names each object that is not as it was at the restored point. The command then exits "
+        "with 1, as it does for a broken view or a row without its parent. With `--as 'DB.*'`, the "
+        "objects of the copy refer to each other, and its events are disabled.\n\n"
+        "The JSON has these fields:\n\n"
+        "- Always: `restored`, `backup`, `timeline`, `seqno`, `transactions`, `suspect`, "
+        "`incomplete`, the `unreadable` tables, and `transparent` and `other_engines` (null if "
+        "unknown). `last` and `next` are the transactions before and after the restored point.\n"
+        "- With `--datadir`: `cluster_uuid`.\n"
+        "- With `--table`: `tables` (`name`, `rows`, `versions_left_out`), `broken_keys`, "
+        "`broken_views` and `dropped_triggers` (`name`, `definition`). Three more lists have a "
+        "`kind` and a `name` for each entry: the other restored `objects`, those `not_restored` "
+        "(with a `reason`), and those that are still `missing` beside a named table.\n"
+        "- For a database under another name: `keys_left_out`, `unreadable_views`, and the objects "
+        "that use `other_databases` (`databases`).",
     .options = options,
     .flags = LS_CTL_CONNECTS | LS_CTL_CHANGES,
     .run = run,

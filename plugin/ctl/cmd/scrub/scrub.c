@@ -38,7 +38,9 @@ static const struct ls_ctl_option options[] = {
     {"duty", "PERCENT",
      "The share of the time for which one thread on each node reads. Default: 4.", .number = &duty},
     {"exclude", "DB[.TABLE]", "Leave out what is meant to differ.", .list = &excluded},
-    {"position-file", "FILE", "Keeps the scrub's key, so that a restart continues within a table.",
+    {"position-file", "FILE",
+     "Save the key of the last compared row in this file, so that the scrub continues within a "
+     "table after a restart.",
      .text = &position_file},
     {"chunk-rows", "N", "Rows that one query checksums. Default: 2000.", .number = &chunk_rows},
     {"max-pause", "TIME", "As for `verify`. Default: 1s.", .duration_us = &max_pause_us},
@@ -387,15 +389,16 @@ static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
 const struct ls_ctl_command ls_ctl_scrub_command = {
     .name = "scrub",
     .summary = "Keep comparing the nodes, and show the result in status and the metrics",
-    .description =
-        "Runs a slow `verify`, with the accounts, once in each interval. Tables that DDL has "
-        "changed go first, within seconds. `lockstep-scrub.service` may keep it running on every "
-        "node: one works at a time, and any goes on where another has stopped.\n\n"
-        "The result says when the nodes were last proved equal, and what differs. It takes no node "
-        "out of rotation.\n\n"
-        "The account needs the privileges of `verify`, `PROCESS` and `SUPER`. With `--once` it "
-        "exits as `verify` does, and with 4 if another scrub is running. The JSON then has "
-        "`result`, `tables`, `rows`, `differences` and, if something was not compared, `gap`.",
+    .description = "The command runs a slow `verify` once in each interval, and compares the "
+                   "accounts too. If DDL changes a table, it compares that one within seconds. "
+                   "`lockstep-scrub.service` can keep it running on every node. Only one of them "
+                   "works at a time, and each can continue where another has stopped.\n\n"
+                   "The result says when the nodes were last proved equal, and what differs. A "
+                   "difference does not make a node fail its health checks.\n\n"
+                   "The account needs the privileges for `verify`, and also `PROCESS` and `SUPER`. "
+                   "With `--once`, the command has the exit codes of `verify`, and exits with 4 if "
+                   "another scrub is running. The JSON then has `result`, `tables`, `rows` and "
+                   "`differences`. If something was not compared, `gap` names it.",
     .options = options,
     .flags = LS_CTL_CONNECTS,
     .run = run,

@@ -260,19 +260,23 @@ const struct ls_ctl_command ls_ctl_set_command = {
     .arguments = "[NAME=VALUE...]",
     .max_arguments = SIZE_MAX,
     .summary = "Change server variables and provider options on all nodes, for good",
-    .description =
-        "Tries the values on one node, stores them in the cluster, and waits for the nodes. Absent "
-        "and later nodes get them too, and they override the option files. One that needs a "
-        "restart is pending until then:\n\n"
-        "    lockstepctl set max_connections=500 log.retention=P3D\n"
-        "    lockstepctl set --list\n"
-        "    lockstepctl set --reset max_connections\n\n"
-        "It refuses settings that are not known to be safe on all nodes. Actions, and provider "
-        "options of one machine such as `pc.weight`, hold only on this node, until it restarts.\n\n"
-        "It needs `SUPER`, and to share a setting all rights on `mysql.lockstep_settings`. It "
-        "exits with 1 if a running node lacks a setting that is not pending.\n\n"
-        "The JSON has `changed` (`node`, `option`, `value`, and a shared one's `state`), or with "
-        "`--list`, `settings` and this machine's `overridden_lines`.",
+    .description = "The command tries the values on one node, stores them in the cluster, and "
+                   "waits until the nodes have them. Nodes that are down or join later get them "
+                   "too. Such a shared setting overrides the option files. If it needs a restart, "
+                   "it is listed as `pending` until then.\n\n"
+                   "    lockstepctl set max_connections=500 log.retention=P3D\n"
+                   "    lockstepctl set --list\n"
+                   "    lockstepctl set --reset max_connections\n\n"
+                   "The command refuses a setting that is not known to be safe on all nodes. Two "
+                   "kinds of provider option are not shared: those that start an action, and those "
+                   "that belong to one machine, such as `pc.weight`. They apply only to this node, "
+                   "and only until it restarts.\n\n"
+                   "The account needs `SUPER`. To share a setting, it also needs all privileges on "
+                   "`mysql.lockstep_settings`. The command exits with 1 if a running node has not "
+                   "taken a setting that needs no restart.\n\n"
+                   "The JSON has `changed`, whose entries have `node`, `option`, `value`, and for "
+                   "a shared setting `state`. With `--list` it has `settings`, and the "
+                   "`overridden_lines` of this machine's option files.",
     .options = options,
     .flags = LS_CTL_CONNECTS,
     .run = run,

@@ -649,17 +649,19 @@ static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
 const struct ls_ctl_command ls_ctl_standalone_command = {
     .name = "standalone",
     .summary = "Turn this node into a stand-alone server",
-    .description =
-        "Run it as root on the node, even a stopped or crashed one. The node first becomes "
-        "`Synced` in a primary component, which gives it every acknowledged commit. Without a "
-        "quorum or `--alone`, the command refuses after a minute.\n\n"
-        "It then stops the server, and comments out the `wsrep` settings and the status plugin in "
-        "all option files. It sets `innodb_flush_log_at_trx_commit=1` and, with a binary log, "
-        "`sync_binlog=1`. The file of `init` and `join` becomes `62-former-node.cnf`. It removes "
-        "`grastate.dat`, so that the server could rejoin only by SST, disables the units and "
-        "timers named `lockstep-*`, and starts the server. It exits with 1 unless those settings "
-        "are then in effect.\n\n"
-        "After an interruption, repeat it. The other nodes go on as a cluster.",
+    .description = "Run it as root on the node, even if that is stopped or has crashed. The "
+                   "command first waits until the node is `Synced` in a primary component, so that "
+                   "it has every acknowledged commit. If there is no quorum within a minute, the "
+                   "command refuses, unless you give `--alone`.\n\n"
+                   "It then stops the server, makes these changes, and starts the server again:\n\n"
+                   "- It comments out the `wsrep` settings and the status plugin in all option "
+                   "files, and renames the file of `init` and `join` to `62-former-node.cnf`.\n"
+                   "- It sets `innodb_flush_log_at_trx_commit=1`, and with a binary log also "
+                   "`sync_binlog=1`.\n"
+                   "- It removes `grastate.dat`, so that the server could rejoin only by SST.\n"
+                   "- It disables the units and timers named `lockstep-*`.\n\n"
+                   "The command exits with 1 unless the new settings are then in effect. If it is "
+                   "interrupted, repeat it. The other nodes go on as a cluster.",
     .options = options,
     .flags = LS_CTL_CONNECTS | LS_CTL_CHANGES,
     .run = run,

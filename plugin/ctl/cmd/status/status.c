@@ -555,18 +555,25 @@ const struct ls_ctl_command ls_ctl_status_command = {
     .name = "status",
     .summary = "Show the whole cluster, and what is wrong first",
     .description =
-        "Lists errors, warnings and notes, then each node's role, state, seqno, any site, and lag "
-        "in write-sets; a replica's also in seconds. It exits with 1 on an error or a warning, and "
-        "with 3 if no node answers. It needs no privilege, and also works with Galera.\n\n"
-        "While the local server accepts no SQL connections, the command reads its status socket, "
-        "as root or as the server's user. If that server names no members, it takes them from "
-        "`wsrep_cluster_address` in the option files. Root on an arbitrator's machine gets that "
-        "arbitrator's view.\n\n"
-        "The JSON has `healthy`, `quorum`, `fenced`, `transparent`, `other_engines`, `writer`, "
-        "`writer_reason` and `writer_since` (why and at which Unix time it last moved), `problems` "
-        "(`code`, `level`, `node`, `text`), `missing`, `ddl_builds`, `discarded_commits`, `jobs` "
-        "and `nodes`. In a node with `stale`, the role and lag are the last known ones, and so is "
-        "the state unless `quorum` is present. An unknown value is left out.",
+        "The command lists errors, warnings and notes. It then shows each node's role, state, "
+        "seqno and site, and by how many write-sets it lags. A replica's lag is also shown in "
+        "seconds. The command needs no privilege, and also works with Galera.\n\n"
+        "It exits with 1 if there is an error or a warning, and with 3 if no node answers.\n\n"
+        "If the local server accepts no SQL connections, the command reads its status socket "
+        "instead. For that, run it as root or as the server's user. If that server knows no "
+        "members, the command takes them from `wsrep_cluster_address` in the option files. On an "
+        "arbitrator's machine, root gets that arbitrator's view.\n\n"
+        "The JSON has these fields, unless their value is unknown:\n\n"
+        "- `healthy`, `quorum`, `transparent` and `other_engines` describe the cluster. `fenced` "
+        "says whether `migrate fence` has stopped its clients.\n"
+        "- `writer` names the writer. `writer_reason` and `writer_since` say why, and at which "
+        "Unix time, that role last moved.\n"
+        "- `problems` lists the errors, warnings and notes, each with `code`, `level`, `node` and "
+        "`text`.\n"
+        "- `missing`, `ddl_builds`, `discarded_commits` and `jobs` have the missing nodes, the "
+        "running builds of tables, the discarded commits and the background jobs.\n"
+        "- `nodes` lists the nodes. If one has `stale`, its role and lag are the last known ones. "
+        "So is its state, unless `quorum` is present.",
     .options = options,
     .flags = LS_CTL_CONNECTS,
     .run = run,

@@ -239,17 +239,20 @@ const struct ls_ctl_command ls_ctl_switchover_command = {
     .max_arguments = 1,
     .summary = "Make a node the writer, or another site the primary one",
     .description =
-        "Run it on any node, with `SUPER`. It returns when `/writer` has moved. Until the next "
-        "switchover or its removal, NODE is the writer unless it is away, drained, read-only or "
-        "not `Synced`.\n\n"
-        "It then closes the former writer's connections from a proxy's write port, and from direct "
-        "clients on the proxy's machine, each between two transactions. That needs `PROCESS` and "
-        "`CONNECTION ADMIN` there. The proxy cuts a transaction that outlasts the move by 5 s; "
-        "`drain` on the writer gives it longer.\n\n"
-        "With `--site`, that site's replicas and the voters exchange their roles. Only this form "
-        "asks. No commit is lost; after an interruption, repeat it. It refuses unless more than "
-        "half of that site is `Synced` and less than a second behind. The JSON has `site`, "
-        "`writer`, `moved` and `dry_run`.",
+        "The writer is the node to which the load balancer sends all writes. Run the command on "
+        "any node, with an account that has `SUPER`. It returns when NODE answers the health check "
+        "`/writer`. From then on, NODE is the writer whenever it is running, `Synced`, not drained "
+        "and not read-only. That lasts until the next switchover, or until you remove NODE.\n\n"
+        "The command then closes the connections that reached the former writer through a proxy's "
+        "write port, each between two transactions. Direct clients on the proxy's machine count as "
+        "such connections. For this the account needs `PROCESS` and `CONNECTION ADMIN` on the "
+        "former writer. The proxy cuts a transaction that is still open 5 s after the move. To "
+        "give transactions more time, run `drain` on the writer instead.\n\n"
+        "With `--site`, the replicas of that site become the voters, and the voters become "
+        "replicas. No commit is lost. The command asks first, and refuses unless more than half of "
+        "that site's nodes are `Synced` and less than a second behind. If it is interrupted, "
+        "repeat it.\n\n"
+        "The JSON has `site`, `writer`, `moved` and `dry_run`.",
     .options = options,
     .flags = LS_CTL_CONNECTS | LS_CTL_CHANGES,
     .run = run,

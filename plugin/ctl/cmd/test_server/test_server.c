@@ -147,7 +147,8 @@ static bool keep;
 static const struct ls_ctl_option options[] = {
     {"only", "NAME", "Test only this guarantee.", .list = &only},
     {"provider", "FILE", "The provider. Default: this program's own.", .text = &provider},
-    {"wait", "TIME", "When a step counts as hanging. Default: 30 s.", .duration_us = &wait_us},
+    {"wait", "TIME", "How long a step may take before it counts as hanging. Default: 30 s.",
+     .duration_us = &wait_us},
     {"keep", NULL, "Keep the temporary directory with the error logs.", .flag = &keep},
     {0}};
 
@@ -429,23 +430,27 @@ const struct ls_ctl_command ls_ctl_test_server_command = {
     .max_arguments = 1,
     .summary = "Test whether Lockstep's guarantees hold with a MariaDB server",
     .description =
-        "Starts three throwaway nodes, provokes the case of each guarantee, and says whether it "
-        "holds. If the server lacks something for a set of patches, all guarantees of that set "
-        "fail.\n\n"
-        "SERVER is `mariadbd`, by default the installed one, or a directory with an unpacked "
-        "tarball or packages. It needs `mariadb-install-db` beside it, and for two checks "
-        "`mariadb-backup`, the SST scripts and the machine's `socat`.\n\n"
-        "The nodes read no option file of the machine, and listen only on free ports of 127.0.0.1. "
-        "They need about 1 GiB of memory, and as much in `$TMPDIR` or `/var/tmp`, which is freed "
-        "afterwards. Under root they run as `nobody` if that user can run the server.\n\n"
-        "`doctor` finds the results in `~/.local/state/lockstep`. If `redo` and `durability` hold "
-        "with an unknown build, a run as root notes it in `/etc/mysql/lockstep-checked-builds`. "
-        "From their next start, this host's nodes then work around a fault in its redo log.\n\n"
-        "The check `unpatched` runs the nodes as with `server.patches=no`, the default on other "
-        "series than 10.11, 11.4, 11.8 and 12.3. There the command admits each set of patches "
-        "whose guarantees all hold, in that directory's `BUILD.admitted`.\n\n"
-        "It exits with 1 if a guarantee fails or no cluster starts, and otherwise with 3 if one "
-        "could not be tested. On another series, `unpatched` suffices for 0.",
+        "The command starts three temporary nodes, provokes the situation that each guarantee is "
+        "about, and says whether the guarantee holds. If the server lacks something that a set of "
+        "patches needs, all guarantees of that set fail.\n\n"
+        "SERVER is a `mariadbd`, or a directory with an unpacked tarball or packages. The default "
+        "is the installed server. The command needs `mariadb-install-db` beside it. Two checks "
+        "also need `mariadb-backup`, the SST scripts and this machine's `socat`.\n\n"
+        "The nodes read none of the machine's option files, and listen only on free ports of "
+        "127.0.0.1. They need about 1 GiB of memory, and as much disk space in `$TMPDIR` or "
+        "`/var/tmp`, which is freed afterwards. If you are root, they run as `nobody`, provided "
+        "that this user can run the server.\n\n"
+        "The command saves its results in `~/.local/state/lockstep`, where `doctor` finds them. If "
+        "you run it as root with an unknown build, and the checks `redo` and `durability` pass, it "
+        "also records that in `/etc/mysql/lockstep-checked-builds`. From their next start, this "
+        "machine's nodes then work around a fault in InnoDB's redo log.\n\n"
+        "The check `unpatched` runs the nodes with `server.patches=no`. That is the default for "
+        "every MariaDB series but 10.11, 11.4, 11.8 and 12.3. For such a series, the command lets "
+        "the nodes use each set of patches whose guarantees all hold. It lists those sets in the "
+        "file `BUILD.admitted` of that directory.\n\n"
+        "It exits with 1 if a guarantee fails, or if no cluster starts. Otherwise it exits with 3 "
+        "if a guarantee could not be tested. For a series that is not patched by default, it exits "
+        "with 0 if `unpatched` passes.",
     .options = options,
     .run = run,
 };

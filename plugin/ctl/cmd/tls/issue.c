@@ -394,9 +394,9 @@ const struct ls_ctl_command ls_ctl_tls_init_command = {
     .arguments = "[NODE[=ADDRESS,...]...]",
     .max_arguments = SIZE_MAX,
     .summary = "Create a CA for the cluster, and certificates for its nodes",
-    .description =
-        "Writes `ca.pem` and `ca-key.pem` into a directory that only you can read, and does `tls "
-        "issue` for the named nodes. It needs no server, and refuses a directory that has a CA.",
+    .description = "The command writes `ca.pem` and `ca-key.pem` into a directory that only you "
+                   "can read. It then runs `tls issue` for the nodes that you name. It needs no "
+                   "server, and refuses a directory that already has a CA.",
     .options = init_options,
     .run = run_init,
 };
@@ -408,10 +408,12 @@ const struct ls_ctl_command ls_ctl_tls_issue_command = {
     .max_arguments = SIZE_MAX,
     .summary = "Issue or renew the certificates of nodes and arbitrators",
     .description =
-        "Writes `key.pem` (ECDSA P-256, mode 0600), `cert.pem` and `ca.pem` into a directory for "
-        "each node, below the CA's, and prints how to install and configure them. Replication "
-        "checks no names; add a node's addresses if SQL clients or SST scripts will.\n\n"
-        "Without `--renew` it refuses a node that has a key.",
+        "For each node, the command makes a directory inside that of the CA, and writes `key.pem` "
+        "(ECDSA P-256, mode 0600), `cert.pem` and `ca.pem` there. It prints how to install and "
+        "configure these files.\n\n"
+        "Replication does not check the names in a certificate. If SQL clients or SST scripts will "
+        "check them, add the node's addresses, as in `db1=10.0.0.1,db1.example.com`.\n\n"
+        "Without `--renew`, the command refuses a node that already has a key.",
     .options = issue_options,
     .run = run_issue,
 };

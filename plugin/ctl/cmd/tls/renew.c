@@ -23,10 +23,11 @@ const struct ls_ctl_command ls_ctl_tls_replace_ca_command = {
     .name = "tls replace-ca",
     .summary = "Give this machine a new CA and a new key, and revoke the old ones",
     .description = "Run it as root on each node and arbitrator that `init` or `join` has set up, "
-                   "in any order. After the last, no earlier key or certificate admits anyone. It "
-                   "needs no restart, asks no question, and cancels this machine's invitations.\n\n"
-                   "The machine must be a member with quorum. After an interruption, repeat the "
-                   "command; otherwise the next `tls renew` finishes it.",
+                   "in any order. When it has run on the last one, the cluster accepts no earlier "
+                   "key or certificate. The command needs no restart, asks no question, and "
+                   "cancels this machine's invitations.\n\n"
+                   "The machine must be a member of a cluster that has quorum. If the command is "
+                   "interrupted, repeat it, or let the next `tls renew` finish the work.",
     .flags = LS_CTL_CONNECTS | LS_CTL_CHANGES,
     .run = run_replace_ca,
 };
@@ -51,9 +52,10 @@ const struct ls_ctl_command ls_ctl_tls_renew_command = {
     .name = "tls renew",
     .summary = "Renew the certificate of a machine that init or join has set up",
     .description =
-        "Signs a certificate for 825 days with this machine's own CA, and has the running server "
-        "or arbitrator load it. It needs no other node, and interrupts nothing. It first renews "
-        "that CA if it has less time left, and copies the cluster's list of keys to `ca.pem`.\n\n"
+        "The command signs a new certificate for 825 days with this machine's own CA, and makes "
+        "the running server or arbitrator load it. If the CA itself would expire before that, the "
+        "command renews it first. It also copies the cluster's list of CA keys into `ca.pem`. It "
+        "needs no other node, and interrupts no connection.\n\n"
         "`lockstep-renew.timer` runs it every five minutes as root, with `--if-due`.",
     .options = options,
     .flags = LS_CTL_CONNECTS,

@@ -246,11 +246,12 @@ static enum ls_ctl_exit run(const struct ls_ctl_list *arguments)
 const struct ls_ctl_command ls_ctl_tls_status_command = {
     .name = "tls status",
     .summary = "Show which nodes use TLS, and when their certificates expire",
-    .description =
-        "Asks every node about replication and its loaded certificate. A missing node is a "
-        "problem. An arbitrator is shown only on its own machine, if `join` has set it up.\n\n"
-        "With `--dir` it checks files instead: the dates, that the key belongs to the certificate "
-        "and is not public, and that `ca.pem` has signed it for both ends of a connection.",
+    .description = "The command asks every node whether its replication uses TLS, and which "
+                   "certificate it has loaded. A missing node counts as a problem. To see an "
+                   "arbitrator that `join` has set up, run the command on that machine.\n\n"
+                   "With `--dir`, the command checks files instead. It checks the certificate's "
+                   "dates, that the key belongs to the certificate and is not public, and that "
+                   "`ca.pem` has signed the certificate for both ends of a connection.",
     .options = options,
     .flags = LS_CTL_CONNECTS,
     .run = run,
