@@ -5,7 +5,9 @@
  * write-sets in flight together. Even then they can lose, as when other work takes the CPU time
  * that they save. So the leader measures: from time to time it runs one window the other way, with
  * beats or without, and compares it with the window before. Such *trials* become rare while they
- * confirm the present way. */
+ * confirm the present way. Their results are about one load: when the throughput or the number of
+ * open transactions changes much, the next trial comes at once, and the earlier ones do not count.
+ */
 #ifndef LS_CORE_BATCH_TRIAL_H
 #define LS_CORE_BATCH_TRIAL_H
 
@@ -26,6 +28,12 @@ struct ls_batch_totals {
     uint64_t open_transactions;  /* summed over those */
 };
 
+/* What tells one load from another. */
+struct ls_batch_load {
+    double rate; /* entries in a microsecond */
+    double open; /* transactions on this node; 0: its clients have not written */
+};
+
 /* All zero at first. */
 struct ls_batch_trial {
     int64_t period_us; /* of the beats, if this node leads; 0: none */
@@ -38,6 +46,9 @@ struct ls_batch_trial {
     double merit_before;          /* of the last window */
     double gain;                  /* of beats, as a share; moving average of the trials */
     uint32_t windows, gap;        /* since the last trial, and until the next */
+    uint32_t trials;              /* that the gain is the mean of */
+    struct ls_batch_load load;    /* moving average of the windows that are no trials */
+    struct ls_batch_load judged;  /* the same when the present way was chosen */
 };
 
 /* Whether so many write-sets are in flight that beats may pay. The writers of one row never have so

@@ -226,6 +226,40 @@ static void test_beats_follow_a_change_of_the_load(void **state)
     }
 }
 
+/* The change comes at any time between two trials. In the next second but one, only trials, which
+ * are two windows at most, may go the wrong way. */
+static void test_beats_recover_within_a_second(void **state)
+{
+    static const struct load few_queries = {"few queries", 900, 90, {200, 160}, {14, 15}};
+    static const struct load slower = {"slower", 400, 90, {60, 80}, {14, 15}};
+    static const struct {
+        const struct load *from, *to;
+        int pause_s;
+        bool beats;
+    } rows[] = {
+        {&beside_queries, &saturated, 0, true}, {&saturated, &beside_queries, 0, false},
+        {&few_queries, &slower, 0, true},       {&slower, &few_queries, 0, false},
+        {&few_queries, &saturated, 1, true},    {&saturated, &few_queries, 1, false},
+    };
+
+    for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
+        for (int seconds = 10; seconds < 27; seconds++) {
+            struct leader l = new_leader();
+
+            (void)percent_in_beats(&l, rows[i].from, seconds);
+            if (rows[i].pause_s > 0) {
+                (void)percent_in_beats(&l, &idle, rows[i].pause_s);
+            }
+            (void)percent_in_beats(&l, rows[i].to, 1);
+            const int percent = percent_in_beats(&l, rows[i].to, 1);
+            if ((rows[i].beats ? 100 - percent : percent) > 20) {
+                fail_msg("%s after %d s of %s: beats in %d %% of the next second", rows[i].to->name,
+                         seconds, rows[i].from->name, percent);
+            }
+        }
+    }
+}
+
 static void test_beats_end_with_the_load_and_return_with_it(void **state)
 {
     struct leader l = new_leader();
@@ -257,6 +291,7 @@ int main(void)
         cmocka_unit_test(test_which_loads_get_beats),
         cmocka_unit_test(test_the_period),
         cmocka_unit_test(test_beats_follow_a_change_of_the_load),
+        cmocka_unit_test(test_beats_recover_within_a_second),
         cmocka_unit_test(test_beats_end_with_the_load_and_return_with_it),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
