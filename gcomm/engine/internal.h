@@ -547,12 +547,13 @@ struct ls_engine {
     struct engine_peer peers[PEERS_MAX];
     size_t peer_count;
     uint64_t read_token;
-    struct read_batch *reads_asked; /* the batch whose request is in flight */
+    struct read_batch *reads_asked; /* the list of batches that the core has */
 
     /* under mutex */
     ls_mutex mutex;
     ls_cond state;                /* waiting for the primary component */
     struct read_batch *reads_new; /* the batch that new readers join; read_index.c */
+    bool reads_wait;              /* for the core, so a turn of the loop is sure to come */
     struct ls_leased_read leased; /* only the loop thread writes these two */
     int64_t leased_seqno;
     ls_cond applied_moved;

@@ -1,6 +1,10 @@
-/* Read index for causal reads (wsrep_sync_wait, rule 25). Threads that arrive while a request to
- * the quorum is in flight share the next one. They sleep on their own batch, not on the engine's
- * lock, so a finished batch wakes only its own threads and the loop does not queue behind them. */
+/* Read index for causal reads (wsrep_sync_wait, rule 25). Threads that arrive between two turns of
+ * the loop share a batch. They sleep on it, not on the engine's lock, so a finished batch wakes
+ * only its own threads and the loop does not queue behind them.
+ *
+ * A batch goes to the core in the next turn, before that acknowledges anything, and so waits for no
+ * later entry. While an earlier batch waits, the new one could not end either, and wakes no loop.
+ */
 #include "gcomm/engine/read_index.h"
 
 #include "gcomm/engine/corruption.h"
@@ -14,6 +18,8 @@ struct read_batch {
     ls_mutex mutex;
     ls_cond done;
     _Atomic uint32_t refs;
+    struct read_batch *next; /* in reads_asked; only the loop thread uses these two */
+    uint64_t token;
     bool ready;
     enum ls_rc rc;
     uint64_t index;
@@ -82,7 +88,6 @@ enum ls_rc ls_engine_read_index(struct ls_engine *e, int64_t timeout_us, uint64_
                                 int64_t *seqno)
 {
     struct read_batch *b;
-    bool first;
 
     ls_mutex_lock(&e->mutex);
     if (!e->open || e->unseen_losses > 0) { /* the local data may have been discarded since */
@@ -95,14 +100,14 @@ enum ls_rc ls_engine_read_index(struct ls_engine *e, int64_t timeout_us, uint64_
         ls_mutex_unlock(&e->mutex);
         return LS_OK;
     }
-    first = e->reads_new == NULL;
-    if (first) {
+    const bool wakes = e->reads_new == NULL && !e->reads_wait;
+    if (e->reads_new == NULL) {
         e->reads_new = batch_create();
     }
     b = e->reads_new;
     atomic_fetch_add(&b->refs, 1);
     ls_mutex_unlock(&e->mutex);
-    if (first) {
+    if (wakes) {
         engine_wake_loop(e);
     }
     return batch_wait(b, timeout_us, index, seqno);
@@ -147,6 +152,7 @@ static struct read_batch *take_new(struct ls_engine *e)
     ls_mutex_lock(&e->mutex);
     b = e->reads_new;
     e->reads_new = NULL;
+    e->reads_wait |= b != NULL;
     ls_mutex_unlock(&e->mutex);
     return b;
 }
@@ -159,30 +165,34 @@ void engine_read_index_issue(struct ls_engine *e)
         engine_read_index_fail(e);
         return;
     }
-    if (e->reads_asked != NULL) {
-        return;
-    }
-    e->reads_asked = take_new(e);
-    if (e->reads_asked != NULL) {
-        ev.u.token = ++e->read_token;
+    struct read_batch *b = take_new(e);
+    if (b != NULL) {
+        b->next = e->reads_asked;
+        e->reads_asked = b;
+        ev.u.token = b->token = ++e->read_token;
         engine_step(e, &ev);
     }
 }
 
 void engine_read_index_done(struct ls_engine *e, uint64_t token, enum ls_rc rc, uint64_t index)
 {
-    struct read_batch *b = e->reads_asked;
+    struct read_batch **at = &e->reads_asked;
     struct ls_entry entry = {.seqno = LS_SEQNO_UNDEFINED};
 
-    if (token != e->read_token) {
+    while (*at != NULL && (*at)->token != token) {
+        at = &(*at)->next;
+    }
+    struct read_batch *b = *at;
+    if (b == NULL) {
         return;
     }
-    e->reads_asked = NULL;
+    *at = b->next;
     if (rc == LS_OK && !engine_corruption_entry_get(e, index, &entry)) {
         entry.seqno = LS_SEQNO_UNDEFINED;
     }
     batch_finish(b, rc, index, entry.seqno);
     ls_mutex_lock(&e->mutex);
+    e->reads_wait = e->reads_asked != NULL;
     if (e->reads_new != NULL) {
         engine_wake_loop(e); /* this turn may be past engine_read_index_issue() */
     }
@@ -191,9 +201,8 @@ void engine_read_index_done(struct ls_engine *e, uint64_t token, enum ls_rc rc, 
 
 void engine_read_index_fail(struct ls_engine *e)
 {
-    struct read_batch *b = e->reads_asked;
-
-    e->reads_asked = NULL;
-    batch_finish(b, LS_E_NOT_PRIMARY, 0, LS_SEQNO_UNDEFINED);
+    while (e->reads_asked != NULL) {
+        engine_read_index_done(e, e->reads_asked->token, LS_E_NOT_PRIMARY, 0);
+    }
     batch_finish(take_new(e), LS_E_NOT_PRIMARY, 0, LS_SEQNO_UNDEFINED);
 }
