@@ -304,7 +304,7 @@ static void note_behind(struct ls_core *c, uint64_t committed)
     c->follower.behind_since_us = c->now_us;
 }
 
-/* A lease that is granted later covers all entries that the leader has now. */
+/* A lease that is granted later covers all entries that the leader has sent. */
 static void note_unleased(struct ls_core *c, const struct ls_msg *m, uint64_t end)
 {
     uint64_t index = (m->flags & LS_APPEND_LEASED) != 0 ? m->u.append.leader_held : end;

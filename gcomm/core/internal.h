@@ -381,7 +381,8 @@ struct candidate_state {
 
 /* leader.c: valid while this node leads, but for append_due and led_term. */
 struct leader_state {
-    bool append_due; /* leader: something to send */
+    bool append_due;   /* leader: something to send */
+    uint64_t released; /* no other node has a later entry: those wait for a flush, or a beat */
     int64_t since_us;
     uint64_t led_term;     /* the last term that this node led */
     struct pace own_pace;  /* the leader's own log, as for a peer */
@@ -528,7 +529,7 @@ struct read_lease_state {
     bool open;
     int64_t asked_us;
     struct read_view view;       /* of that round, and of the lease */
-    uint64_t granted;            /* the leader's last entry, by its answer; 0: no grant yet */
+    uint64_t granted;            /* the leader's last sent entry; 0: no grant yet */
     uint64_t floor;              /* the same, of the lease that is held */
     int64_t until_us;            /* 0: none is */
     int64_t granted_until_us;    /* leader: when the last lease of a peer ends */

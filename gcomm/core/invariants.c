@@ -83,6 +83,7 @@ static const char *check_role(const struct ls_core *c)
     REQUIRE(!leads || (!core_needs_sst(c) && !c->awaits_data));
     REQUIRE(!leads || (c->term_first != 0 && c->leader.led_term == c->term));
     REQUIRE(!leads || core_quorum_votes(c, &c->me.id));
+    REQUIRE(!leads || c->leader.released <= c->last.index);
     return NULL;
 }
 

@@ -69,12 +69,28 @@ void core_leader_track(struct ls_core *c, struct peer *p, uint64_t from)
     p->progress.ack_sent = 0;
 }
 
+/* A leader that is a quorum by itself commits what it has not sent. */
+uint64_t core_leader_exposed(const struct ls_core *c)
+{
+    const uint64_t shown = c->early.index > c->commit ? c->early.index : c->commit;
+
+    return c->leader.released > shown ? c->leader.released : shown;
+}
+
+/* What the leader acknowledges itself. Its reads wait for that, so it omits the held entries. */
+static uint64_t own_held(const struct ls_core *c)
+{
+    const uint64_t held = core_store_self_held(c), exposed = core_leader_exposed(c);
+
+    return held < exposed ? held : exposed;
+}
+
 /* The index that a follower may count as held by the leader (P6). With ack.level=all it is the
  * commit index, so that no follower commits by itself. It never passes what another node with a
  * read lease has acknowledged (rule 32), or under a manager this node's disk (rule 59). */
 static uint64_t held_to_report(const struct ls_core *c, const struct peer *p)
 {
-    uint64_t held = core_store_self_held(c);
+    uint64_t held = own_held(c);
     uint64_t leased = core_read_grant_acked(c, p);
 
     if (c->params.ack_all && (c->commit < held || !c->params.managed)) {
@@ -275,7 +291,7 @@ static void acknowledge_as_reader(struct ls_core *c, struct peer *p)
 {
     struct peer_progress *s = &p->progress;
     uint64_t told = s->ack_sent > s->held_sent ? s->ack_sent : s->held_sent;
-    uint64_t held = core_store_self_held(c);
+    uint64_t held = own_held(c);
     struct ls_log_pos pos;
 
     if (s->own_sent > told && s->own_sent > c->commit && held > told && held > c->commit &&
@@ -330,6 +346,11 @@ void core_leader_flush(struct ls_core *c, uint64_t held_from)
         return;
     }
     c->leader.append_due = held_from != 0;
+    if (held_from == 0 || held_from > c->last.index) {
+        c->leader.released = c->last.index;
+    } else if (held_from > c->leader.released) {
+        c->leader.released = held_from - 1;
+    }
     for (uint32_t i = 0; i < c->peer_count; i++) {
         if (core_peers_is_member(c, &c->peers[i].id) ||
             core_tiebreaker_is_needed(c, &c->peers[i])) {

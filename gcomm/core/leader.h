@@ -17,6 +17,8 @@ void core_leader_heartbeat(struct ls_core *c, struct peer *p);
 void core_leader_resume(struct ls_core *c);
 /* Sends the peers what they lack, but no entry from held_from on, unless that is 0. */
 void core_leader_flush(struct ls_core *c, uint64_t held_from);
+/* The highest index that any node can have committed or shown, as far as it is up to this term. */
+uint64_t core_leader_exposed(const struct ls_core *c);
 /* Restarts replication to a peer, whose log is assumed to equal this node's up to `from`. */
 void core_leader_track(struct ls_core *c, struct peer *p, uint64_t from);
 /* Does the leader's periodic work: steps down without a quorum, sends heartbeats, and proposes

@@ -11,6 +11,7 @@
 #include "gcomm/core/actions.h"
 #include "gcomm/core/epoch.h"
 #include "gcomm/core/internal.h"
+#include "gcomm/core/leader.h"
 #include "gcomm/core/lease.h"
 #include "gcomm/core/peers.h"
 #include "gcomm/core/quorum.h"
@@ -25,10 +26,11 @@
 /* The highest index that this node may have acknowledged, also before a restart: its whole log,
  * once that ends with an entry of this term. Only this term's leader made that entry, so the log
  * equals the leader's up to there, and has all commits of older terms. Until then it returns false:
- * the log may end in a stale tail, and the reader would wait for entries that never commit. */
+ * the log may end in a stale tail, and the reader would wait for entries that never commit.
+ * The leader omits the entries that it has not sent, so no read waits for a beat (rule 69). */
 static bool acknowledged(const struct ls_core *c, uint64_t *index)
 {
-    *index = c->last.index;
+    *index = c->role == LS_ROLE_LEADER ? core_leader_exposed(c) : c->last.index;
     return c->last.term == c->term;
 }
 

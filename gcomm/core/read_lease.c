@@ -1,11 +1,13 @@
 /* The holder's side of a read lease (rule 32; Moraru, Andersen and Kaminsky, "Paxos Quorum Leases",
  * 2014). While it has causal readers, a node asks the voters for a lease every RENEW_US.
  *
- * The lease counts from when the round began. The leader's answer promises that nothing after its
- * last entry commits without this node. A quorum's answers show that every later leader is elected
- * after the round began, and that leader waits for this node too (read_grant.c). */
+ * The lease counts from when the round began. The leader's answer promises that nothing after the
+ * last entry that it has sent commits without this node. A quorum's answers show that every later
+ * leader is elected after the round began, and that leader waits for this node too (read_grant.c).
+ */
 #include "gcomm/core/read_lease.h"
 
+#include "gcomm/core/leader.h"
 #include "gcomm/core/peers.h"
 #include "gcomm/core/quorum.h"
 #include "gcomm/core/read_grant.h"
@@ -81,7 +83,7 @@ static void renew(struct ls_core *c)
     l->round = (l->round + 1) | READ_LEASE_ROUND;
     l->open = true;
     l->asked_us = c->now_us;
-    l->granted = c->role == LS_ROLE_LEADER ? c->last.index : 0;
+    l->granted = c->role == LS_ROLE_LEADER ? core_leader_exposed(c) : 0;
     if (c->role == LS_ROLE_LEADER) {
         l->own_until_us = c->now_us + READ_LEASE_US;
     }

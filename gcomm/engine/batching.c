@@ -187,8 +187,7 @@ uint64_t engine_batching_take(struct ls_engine *e)
     batch.now_us = ls_clock_us();
     batch.beat_us = period_us != 0 ? b->beat_us : 0;
     batch.unsent = leads ? b->unsent : 0;
-    /* A causal read on the leader may wait for its last entry. */
-    batch.is_urgent |= leads && (b->has_urgent_entry || e->reads_asked != NULL);
+    batch.is_urgent |= leads && b->has_urgent_entry;
     batch.acknowledges = !leads && e->held_fed != b->acknowledged;
     const bool is_due = ls_batch_is_due(&batch);
     if (is_due) {

@@ -142,7 +142,9 @@ void ls_world_create(struct ls_world *w, uint64_t seed, const struct ls_profile 
     w->profile.defaults = profile->defaults;
     w->profile.slow_reads = profile->slow_reads;
     w->profile.beats = profile->beats;
-    if (profile->leases) { /* clocks at the bound that leases assume, and more stalls */
+    if (profile->leases ||
+        (profile->beats &&
+         seed % 2 == 0)) { /* clocks at the bound that leases assume, and more stalls */
         w->profile.leases = true;
         w->profile.clock_jumps = 0;
         w->profile.drift = 0.05;

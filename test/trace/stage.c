@@ -225,7 +225,7 @@ static void step(struct stage *s, int me, struct ls_event *ev)
 void stage_turn(struct stage *s, int me, struct ls_event *ev)
 {
     struct node *n = &s->nodes[me];
-    struct ls_event flush = {.type = LS_EV_FLUSH};
+    struct ls_event flush = {.type = LS_EV_FLUSH, .u.index = n->held_from};
     uint64_t before = n->commit;
 
     step(s, me, ev);

@@ -35,8 +35,9 @@ struct node {
     struct ls_uuid keep;       /* history of its database */
     struct ls_lineage lineage; /* of that database, for the next start */
     bool up[NODES];
-    bool cut[NODES]; /* what it says to this one is lost, over a connection that stays */
-    bool paused;     /* what comes in waits */
+    bool cut[NODES];    /* what it says to this one is lost, over a connection that stays */
+    bool paused;        /* what comes in waits */
+    uint64_t held_from; /* it leads, and sends no entry from here on; 0: it sends all */
     bool arbitrator;
     bool reader;                 /* read.mode=lease */
     bool old;                    /* tells its peers that it supports only the oldest format */

@@ -415,6 +415,8 @@ static bool command(struct stage *s, const char *line)
     } else if (sscanf(line, "offer n%d %" SCNd64, &a, &n) == 2) {
         struct ls_event ev = {.type = LS_EV_REACH, .u.reach.archived = (uint64_t)n};
         stage_turn(s, a, &ev);
+    } else if (sscanf(line, "beat n%d %" SCNd64, &a, &n) == 2) {
+        s->nodes[a].held_from = (uint64_t)n;
     } else if (sscanf(line, "short-of-room %" SCNd64, &n) == 1) {
         s->params.low_on_space = 1;
         s->params.lag_us = n * 1000;
