@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# Starts the servers of test/apps on the hosts of test/cluster/hosts.sh: a cluster on db1 to db3 as `init` and `join` make it, a
+# Starts the servers of test/apps on the hosts of test/cluster/lib/hosts.sh: a cluster on db1 to db3 as `init` and `join` make it, a
 # single server on db4, and HAProxy with the example's file on db5, where the applications run too.
 
 # shellcheck disable=SC2034 # for spaces_make

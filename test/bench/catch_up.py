@@ -78,7 +78,7 @@ def evict(socket: str) -> int:
     with open(os.path.join(data, pid_file)) as file:
         pid = int(file.read())
     files = sorted(glob.glob(f"{data}/lockstep-0*.sst")) + glob.glob(f"{data}/galera.cache")
-    if subprocess.run([f"{pairs.ROOT}/test/cluster/evict.py", str(pid), *files]).returncode != 0:
+    if subprocess.run([f"{pairs.ROOT}/test/cluster/programs/evict.py", str(pid), *files]).returncode != 0:
         raise Failure("the write-set log cannot be dropped from the page cache")
     return pid
 

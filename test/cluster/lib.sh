@@ -2,7 +2,7 @@
 # needs, and says what it expects with `expect`. It ends 0 when every expectation was met.
 set -u
 . "$(dirname "${BASH_SOURCE[0]}")/../../scripts/lib/cluster.sh"
-. "$LS_ROOT/test/cluster/production.sh"
+. "$LS_ROOT/test/cluster/lib/production.sh"
 
 # A sanitizer's own exit code is 1, which a test could take for a refusal.
 export ASAN_OPTIONS=abort_on_error=1 UBSAN_OPTIONS=abort_on_error=1
@@ -234,7 +234,7 @@ fragments_of() { if has_patches; then echo "wsrep_trx_fragment_size = $1"; else 
 load_start() {
     local name=$1 node=$2 table=$3
     : >"$LS_WORK/load.$name" 2>"$LS_WORK/load.$name.errors"
-    setsid "$LS_ROOT/test/cluster/load.py" "$name" "$table" "$(node_dir "$node")/sock" ${LOAD_GTIDS:+gtids} \
+    setsid "$LS_ROOT/test/cluster/programs/load.py" "$name" "$table" "$(node_dir "$node")/sock" ${LOAD_GTIDS:+gtids} \
         >"$LS_WORK/load.$name" 2>"$LS_WORK/load.$name.errors" 9>&- &
     LS_PID[load_$name]=$!
     disown $!

@@ -2,8 +2,8 @@
 # Conflicting streaming transactions on all nodes, under one fault after the other: crashes, cut cables, isolation,
 # an SST, DDL and power cuts of all. Afterwards every transaction is whole or absent, and none that was acknowledged is lost.
 #   test/cluster/stream_storm.sh [MINUTES]    0: each fault once. STORM_SEED=N repeats the choices.
-# shellcheck source=test/cluster/streams.sh
-. "$(dirname "$0")/streams.sh"
+# shellcheck source=test/cluster/lib/streams.sh
+. "$(dirname "$0")/lib/streams.sh"
 test_begin
 end=$((SECONDS + ${1:-0} * 60))
 seed=${STORM_SEED:-$RANDOM}
@@ -13,7 +13,7 @@ NODE_OPTIONS="evs.suspect_timeout=PT2S;"
 must spaces_make 3
 must cluster_start_on_disks 3 700
 must streams_table
-load=$(dirname "$0")/stream_load.py
+load=$(dirname "$0")/streaming/stream_load.py
 journal=$LS_WORK/journal
 : >"$journal"
 setsid "$load" run "$journal" "$seed" "$(node_dir 1)/sock" "$(node_dir 2)/sock" "$(node_dir 3)/sock" 9>&- &

@@ -1,16 +1,16 @@
 #!/bin/bash
-# Makes the network and the files for that many hosts of test/cluster/hosts.sh. Then runs each line of its input, and answers
+# Makes the network and the files for that many hosts of test/cluster/lib/hosts.sh. Then runs each line of its input, and answers
 # with the exit status and $REPLY. Everything is removed when the input ends.
 set -u
 . "$(dirname "$0")/../../scripts/lib/cluster.sh"
-. "$LS_ROOT/test/cluster/hosts.sh"
+. "$LS_ROOT/test/cluster/lib/hosts.sh"
 
 lab_make() {
     need unshare nsenter nft gcc curl haproxy mkfs.ext4 losetup fsfreeze mariabackup
     LS_WORK=$(mktemp -d /var/tmp/lockstep.XXXXXX) && chmod 755 "$LS_WORK" && mkdir "$LS_WORK/srv" && profile_begin &&
         spaces_make "$1" && write_boot_script && install_package "$(dirname "$PROVIDER")" "$LS_WORK/installed" &&
         install "$LS_ROOT/test/lifecycle/systemctl" "$LS_WORK/installed/usr/bin" &&
-        cp -a "$LS_WORK/profile" "$LS_ROOT/test/cluster/strict_store.py" "$LS_WORK/srv" &&
+        cp -a "$LS_WORK/profile" "$LS_ROOT/test/cluster/programs/strict_store.py" "$LS_WORK/srv" &&
         gcc -shared -fPIC -o "$LS_WORK/srv/machine_clock.so" "$LS_ROOT/test/lifecycle/machine_clock.c" &&
         gcc -shared -fPIC -o "$LS_WORK/srv/slow_alter.so" "$LS_ROOT/test/lifecycle/slow_alter.c" || return 1
     # An rsync donor runs sync, which would save the unsynced files of all hosts from a power cut.

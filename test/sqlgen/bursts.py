@@ -29,7 +29,7 @@ HANDLER = "DECLARE EXIT HANDLER FOR SQLEXCEPTION BEGIN ROLLBACK; RESIGNAL; END; 
 NO_LIMITS = "max_statement_time = 0, max_session_mem_used = 1 << 40, innodb_lock_wait_timeout = 5"
 CONNECTION_LIMITS = ("max_statement_time = 0.002", "max_statement_time = 0.02", "innodb_lock_wait_timeout = 0",
                      "lock_wait_timeout = 0", "max_session_mem_used = 200000", "max_error_count = 0")
-SLOW_ROWS = 170  # test/cluster/slow_atan.c makes their update take longer than TIME_LIMIT
+SLOW_ROWS = 170  # test/cluster/shims/slow_atan.c makes their update take longer than TIME_LIMIT
 
 
 class Bursts:

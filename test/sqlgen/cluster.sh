@@ -5,8 +5,8 @@
 # An argument such as 2:LINE is for that node alone. WITH_STATUS=yes gives any nodes the status plugin.
 set -u
 . "$(dirname "$0")/../../scripts/lib/cluster.sh"
-. "$LS_ROOT/test/cluster/ctl.sh"
-. "$LS_ROOT/test/cluster/backup.sh"
+. "$LS_ROOT/test/cluster/lib/ctl.sh"
+. "$LS_ROOT/test/cluster/lib/backup.sh"
 
 # A cached thread can pass error 1213 on to a new connection (docs/reference/server-faults.md).
 NODE_CNF=$(
@@ -31,7 +31,7 @@ begin() {
     [ $# -gt 0 ] || { cluster_start 3; return; }
     [ ! -r "$(dirname "$PROVIDER")/lockstep_status.so" ] || with_plugin || return 1 # for lockstep_fulltext_repair
     NODE_PRELOAD=$LS_WORK/slow_atan.so
-    gcc -shared -fPIC -o "$NODE_PRELOAD" "$LS_ROOT/test/cluster/slow_atan.c" -lm && cluster_prepare 3 || return 1
+    gcc -shared -fPIC -o "$NODE_PRELOAD" "$LS_ROOT/test/cluster/shims/slow_atan.c" -lm && cluster_prepare 3 || return 1
     for i in 1 2 3; do
         printf '[mysqld]\ngtid-domain-id=%s\n' $((70 + i)) >>"$(node_dir "$i")/my.cnf" # for what is not replicated
         printf '%s\n' "$@" "$i:tmpdir=$(node_dir "$i")/tmp" | sed -n "s/^$i://p" >>"$(node_dir "$i")/my.cnf"

@@ -2,8 +2,8 @@
 # lockstepctl alter: instant changes, the plan, refusals, a copy under writes on all nodes, Ctrl-C, a second run, and
 # rows that are deleted on one node while another copies them.
 . "$(dirname "$0")/lib.sh"
-. "$(dirname "$0")/ctl.sh"
-. "$(dirname "$0")/alter.sh"
+. "$(dirname "$0")/lib/ctl.sh"
+. "$(dirname "$0")/lib/alter.sh"
 THREADS=1 # so that one lock holds back all that a node applies
 test_begin
 must with_plugin

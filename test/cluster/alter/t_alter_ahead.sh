@@ -1,11 +1,11 @@
 # lockstepctl alter sends a plain statement where its table is built ahead, and its plan is true about who waits. Ctrl-C ends that
 # statement, and --cancel any client's. The status shows it, or why a statement blocks the cluster.
-# shellcheck shell=bash source=test/cluster/rows.sh
-. "$(dirname "$0")/rows.sh"
-# shellcheck source=test/cluster/ctl.sh
-. "$(dirname "$0")/ctl.sh"
-# shellcheck source=test/cluster/ahead.sh
-. "$(dirname "$0")/ahead.sh"
+# shellcheck shell=bash source=test/cluster/lib/rows.sh
+. "$(dirname "$0")/lib/rows.sh"
+# shellcheck source=test/cluster/lib/ctl.sh
+. "$(dirname "$0")/lib/ctl.sh"
+# shellcheck source=test/cluster/lib/ahead.sh
+. "$(dirname "$0")/lib/ahead.sh"
 ahead_begin
 must cluster_start 3
 must ahead_table

@@ -2,8 +2,8 @@
 # lockstepctl alter on unusual tables and changes: it gives what a plain ALTER TABLE gives, or refuses before it begins,
 # or gives up and leaves the table as it was.
 . "$(dirname "$0")/lib.sh"
-. "$(dirname "$0")/ctl.sh"
-. "$(dirname "$0")/alter.sh"
+. "$(dirname "$0")/lib/ctl.sh"
+. "$(dirname "$0")/lib/alter.sh"
 NODE_CNF="default-time-zone=+02:00
 loose-innodb-snapshot-isolation=ON"
 test_begin

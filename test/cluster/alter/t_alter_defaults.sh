@@ -3,10 +3,10 @@
 # whatever their settings and time zones are.
 # shellcheck source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
-# shellcheck source=test/cluster/ctl.sh
-. "$(dirname "$0")/ctl.sh"
-# shellcheck source=test/cluster/alter.sh
-. "$(dirname "$0")/alter.sh"
+# shellcheck source=test/cluster/lib/ctl.sh
+. "$(dirname "$0")/lib/ctl.sh"
+# shellcheck source=test/cluster/lib/alter.sh
+. "$(dirname "$0")/lib/alter.sh"
 test_begin
 export TZ=CET-1CEST
 must cluster_start 2
@@ -21,7 +21,7 @@ say "  every function of the server"
 own='^(AES_..CRYPT|COMPRESS|CONNECTION_ID|CURRENT_(ROLE|USER)|DATABASE|DES_..CRYPT|ENCRYPT|KDF|PASSWORD|RAND|RANDOM_BYTES|SCHEMA|'
 own+='(SESSION_|SYSTEM_)?USER|SYSDATE|SYS_GUID|UUID.*|VERSION|WSREP_LAST_.*)\('
 must rows_table a 3
-must eval "/usr/bin/python3 alter_functions.py '$(node_dir 1)/sock' >'$LS_WORK/calls'"
+must eval "/usr/bin/python3 programs/alter_functions.py '$(node_dir 1)/sock' >'$LS_WORK/calls'"
 never='^(NATURAL_SORT_KEY|UTC_TIMESTAMP)\(' # the server makes no instant change with these
 mapfile -t alike < <(grep -vE -e "$own" -e "$never" "$LS_WORK/calls")
 expect "there are over 200" test "${#alike[@]}" -gt 200

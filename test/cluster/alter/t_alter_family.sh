@@ -3,8 +3,8 @@
 # (alter_family.py): clients get no error but 1213, and writers to
 # another table none. ALTER_RUNS (default 12) changes, online and fenced.
 . "$(dirname "$0")/lib.sh"
-. "$(dirname "$0")/ctl.sh"
-. "$(dirname "$0")/alter.sh"
+. "$(dirname "$0")/lib/ctl.sh"
+. "$(dirname "$0")/lib/alter.sh"
 test_begin
 must cluster_start 3
 must family_start

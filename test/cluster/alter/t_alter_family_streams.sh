@@ -2,8 +2,8 @@
 # Online changes under streaming transactions, which hold one table of a family and then ask for another: no applier
 # fails as the victim of a deadlock with the change, so no node leaves. ALTER_RUNS (default 24) changes.
 . "$(dirname "$0")/lib.sh"
-. "$(dirname "$0")/ctl.sh"
-. "$(dirname "$0")/alter.sh"
+. "$(dirname "$0")/lib/ctl.sh"
+. "$(dirname "$0")/lib/alter.sh"
 test_begin
 must cluster_start 3
 FAMILY_STREAMS=1 must family_start

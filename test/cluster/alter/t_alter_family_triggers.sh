@@ -2,8 +2,8 @@
 # Online and fenced changes abort writers that are about to parse a table's triggers. No later write finds those
 # triggers broken (error 1064). ALTER_RUNS (default 40) changes.
 . "$(dirname "$0")/lib.sh"
-. "$(dirname "$0")/ctl.sh"
-. "$(dirname "$0")/alter.sh"
+. "$(dirname "$0")/lib/ctl.sh"
+. "$(dirname "$0")/lib/alter.sh"
 test_begin
 must cluster_start 3
 must family_start

@@ -1,8 +1,8 @@
 # shellcheck shell=bash
 # lockstepctl alter by a plain statement: tables with foreign keys, triggers and partitions, failures, and what its plan says about writes.
 . "$(dirname "$0")/lib.sh"
-. "$(dirname "$0")/ctl.sh"
-. "$(dirname "$0")/alter.sh"
+. "$(dirname "$0")/lib/ctl.sh"
+. "$(dirname "$0")/lib/alter.sh"
 test_begin
 must cluster_start 3
 must model_start 600

@@ -3,10 +3,10 @@
 # under writers, beside foreign keys, with a node that is down, and after a kill at any step.
 # shellcheck source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
-# shellcheck source=test/cluster/ctl.sh
-. "$(dirname "$0")/ctl.sh"
-# shellcheck source=test/cluster/alter.sh
-. "$(dirname "$0")/alter.sh"
+# shellcheck source=test/cluster/lib/ctl.sh
+. "$(dirname "$0")/lib/ctl.sh"
+# shellcheck source=test/cluster/lib/alter.sh
+. "$(dirname "$0")/lib/alter.sh"
 test_begin
 must cluster_start 3
 must sql 1 "CREATE DATABASE t; CREATE TABLE t.parent (id INT PRIMARY KEY); INSERT INTO t.parent VALUES (1)"

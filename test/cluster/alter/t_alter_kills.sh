@@ -2,8 +2,8 @@
 # lockstepctl alter under writes on three nodes, against a model: the command is killed at any point, stopped and
 # replaced, its node and another one die, a node lags, a disk is too small.
 . "$(dirname "$0")/lib.sh"
-. "$(dirname "$0")/ctl.sh"
-. "$(dirname "$0")/alter.sh"
+. "$(dirname "$0")/lib/ctl.sh"
+. "$(dirname "$0")/lib/alter.sh"
 test_begin
 must with_plugin
 must cluster_prepare 3

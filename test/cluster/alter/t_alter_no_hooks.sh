@@ -1,10 +1,10 @@
 # On a server that cannot build a table ahead, doctor names that guarantee, and lockstepctl alter makes a copy.
 # shellcheck shell=bash source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
-# shellcheck source=test/cluster/ctl.sh
-. "$(dirname "$0")/ctl.sh"
-# shellcheck source=test/cluster/ahead.sh
-. "$(dirname "$0")/ahead.sh"
+# shellcheck source=test/cluster/lib/ctl.sh
+. "$(dirname "$0")/lib/ctl.sh"
+# shellcheck source=test/cluster/lib/ahead.sh
+. "$(dirname "$0")/lib/ahead.sh"
 ahead_begin
 mkdir "$LS_WORK/bin"
 LC_ALL=C sed 's/_Z21wsrep_create_applierslb/_Z21wsrep_create_applier_lb/' "$(command -v mariadbd)" >"$LS_WORK/bin/mariadbd"

@@ -1,6 +1,6 @@
 # A write that is rolled back beside the copy of a partitioned table stays on no node. MariaDB 11.8 would copy the table online.
-# shellcheck shell=bash source=test/cluster/prevent.sh
-. "$(dirname "$0")/prevent.sh"
+# shellcheck shell=bash source=test/cluster/lib/prevent.sh
+. "$(dirname "$0")/lib/prevent.sh"
 [ "${PATCHES:-}" != no ] || test_skip "a node without patches cannot keep the writers out"
 test_begin
 must with_plugin

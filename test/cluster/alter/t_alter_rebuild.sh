@@ -2,10 +2,10 @@
 # A plain rebuild keeps the definition, but decides which rows fit. So a restore repeats it, and no node stays without it.
 # shellcheck source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
-# shellcheck source=test/cluster/ctl.sh
-. "$(dirname "$0")/ctl.sh"
-# shellcheck source=test/cluster/alter.sh
-. "$(dirname "$0")/alter.sh"
+# shellcheck source=test/cluster/lib/ctl.sh
+. "$(dirname "$0")/lib/ctl.sh"
+# shellcheck source=test/cluster/lib/alter.sh
+. "$(dirname "$0")/lib/alter.sh"
 profile_without compression "a page-compressed table cannot have the row format COMPACT"
 test_begin
 must cluster_start 2

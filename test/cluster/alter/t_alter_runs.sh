@@ -3,8 +3,8 @@
 # settings of wsrep_ignore_apply_errors: every run succeeds, no node leaves, and no acknowledged write is lost.
 # Every other online and fenced change is of a table with foreign keys. With a large count, raise TEST_TIMEOUT too.
 . "$(dirname "$0")/lib.sh"
-. "$(dirname "$0")/ctl.sh"
-. "$(dirname "$0")/alter.sh"
+. "$(dirname "$0")/lib/ctl.sh"
+. "$(dirname "$0")/lib/alter.sh"
 runs=${ALTER_RUNS:-24}
 test_begin
 must cluster_start 3

@@ -1,6 +1,6 @@
 # The plan of alter has the size of a table that has just been loaded, for which InnoDB's estimate is still that of the empty one.
 . "$(dirname "$0")/lib.sh"
-. "$(dirname "$0")/ctl.sh"
+. "$(dirname "$0")/lib/ctl.sh"
 test_begin
 must with_plugin
 must cluster_start 1

@@ -2,8 +2,8 @@
 # CREATE TRIGGER and DROP TRIGGER, one right after the other, abort writers that are parsing the table's other triggers.
 # The statements succeed on every node all the same, and leave the table cache as it was.
 . "$(dirname "$0")/lib.sh"
-. "$(dirname "$0")/ctl.sh"
-. "$(dirname "$0")/alter.sh"
+. "$(dirname "$0")/lib/ctl.sh"
+. "$(dirname "$0")/lib/alter.sh"
 test_begin
 must cluster_start 3
 must model_start 600

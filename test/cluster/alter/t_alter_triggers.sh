@@ -1,8 +1,8 @@
 # shellcheck shell=bash
 # lockstepctl alter copies only while every node has its three triggers, and removes them from every node.
 . "$(dirname "$0")/lib.sh"
-. "$(dirname "$0")/ctl.sh"
-. "$(dirname "$0")/alter.sh"
+. "$(dirname "$0")/lib/ctl.sh"
+. "$(dirname "$0")/lib/alter.sh"
 test_begin
 must cluster_start 3
 change="MODIFY n BIGINT NOT NULL"

@@ -1,8 +1,8 @@
 # shellcheck shell=bash
 # Two nodes and an arbitrator. One node is stopped; the other one is bootstrapped again, commits, and is lost. The survivor cannot
 # fetch across that bootstrap: its own one ends and says so, and succeeds once the arbitrator is declared gone.
-# shellcheck source=test/cluster/start.sh
-. "$(dirname "$0")/start.sh"
+# shellcheck source=test/cluster/lib/start.sh
+. "$(dirname "$0")/lib/start.sh"
 test_begin
 must with_plugin
 NODES=2

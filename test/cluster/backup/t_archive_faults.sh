@@ -1,6 +1,6 @@
 # A damaged archive is reported and does not stop archiving for good. A killed restore leaves no directory that looks finished.
 . "$(dirname "$0")/lib.sh"
-. "$(dirname "$0")/ctl.sh"
+. "$(dirname "$0")/lib/ctl.sh"
 test_begin
 store=$LS_WORK/archive
 keys=$LS_WORK/keys
@@ -60,7 +60,7 @@ expect "an undo that is interrupted at a lock says only that" wait_until 30 grep
 stop undo
 session_close holder
 
-must gcc -shared -fPIC -o "$LS_WORK/kill_at.so" "$LS_ROOT/test/cluster/kill_at.c"
+must gcc -shared -fPIC -o "$LS_WORK/kill_at.so" "$LS_ROOT/test/cluster/shims/kill_at.c"
 for step in "query DELETE FROM mysql.wsrep_cluster" "query DROP USER" "rename .*lockstep-restored"; do
     rm -rf "$LS_WORK/killed"
     must exits_with 137 env TMPDIR="$LS_WORK/tmp" PATH="$(server_path)" KILL_AT="$step" \

@@ -1,8 +1,8 @@
 # An archive keeps its retention against new nodes, slips and wrong clocks. A missing mount begins no second one, and status shows what
 # it lacks. ARCHIVE_SCHEME= takes a plain directory, and RELEASED_CTL the program of 0.3.0 for the first backups.
 . "$(dirname "$0")/lib.sh"
-. "$(dirname "$0")/ctl.sh"
-. "$(dirname "$0")/backup.sh"
+. "$(dirname "$0")/lib/ctl.sh"
+. "$(dirname "$0")/lib/backup.sh"
 test_begin
 must cluster_start 2
 dir=$LS_WORK/archive

@@ -1,8 +1,8 @@
 # A file:// archive: incremental backups across DDL, an entry larger than an object, damage that is named and passed over,
 # and pruning by age that keeps what the remaining backups stand on.
 . "$(dirname "$0")/lib.sh"
-. "$(dirname "$0")/ctl.sh"
-. "$(dirname "$0")/backup.sh"
+. "$(dirname "$0")/lib/ctl.sh"
+. "$(dirname "$0")/lib/backup.sh"
 other_engines keep
 test_begin
 NODE_OPTIONS="gcache.size=128M"

@@ -1,7 +1,7 @@
 # Backups work where chown is forbidden, and restore onto a new volume. Damage is named by file, and blocks no other backup.
 . "$(dirname "$0")/lib.sh"
-. "$(dirname "$0")/ctl.sh"
-. "$(dirname "$0")/backup.sh"
+. "$(dirname "$0")/lib/ctl.sh"
+. "$(dirname "$0")/lib/backup.sh"
 test_begin
 must cluster_start 1
 store=$LS_WORK/archive

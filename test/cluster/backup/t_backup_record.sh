@@ -1,8 +1,8 @@
 # A bucket whose only backup has a corrupt record takes a new backup, but not with a wrong key. Prune does not take that backup
 # for an unfinished one.
 . "$(dirname "$0")/lib.sh"
-. "$(dirname "$0")/ctl.sh"
-. "$(dirname "$0")/backup.sh"
+. "$(dirname "$0")/lib/ctl.sh"
+. "$(dirname "$0")/lib/backup.sh"
 test_begin
 must cluster_start 1
 must sql 1 "CREATE DATABASE t; CREATE TABLE t.a (id INT PRIMARY KEY); INSERT INTO t.a VALUES (1)"

@@ -1,8 +1,8 @@
 # Backups of release 0.2.0 restore. That release could skip the redo log of compressed tables, or make a partial copy: such a backup
 # gets a warning.
 . "$(dirname "$0")/lib.sh"
-. "$(dirname "$0")/ctl.sh"
-. "$(dirname "$0")/backup.sh"
+. "$(dirname "$0")/lib/ctl.sh"
+. "$(dirname "$0")/lib/backup.sh"
 profile_without encryption "0.2.0 cannot back up encrypted tables"
 profile_without mariabackup "0.2.0 sends that password with another name"
 profile_without compression "the first backup must be sound"

@@ -1,8 +1,8 @@
 # backup setup on two nodes: the backup is taken beside the writer, the schedule backs up, tests and prunes, and status and the
 # metrics show it, and show when it stops.
 . "$(dirname "$0")/lib.sh"
-. "$(dirname "$0")/ctl.sh"
-. "$(dirname "$0")/backup.sh"
+. "$(dirname "$0")/lib/ctl.sh"
+. "$(dirname "$0")/lib/backup.sh"
 test_begin
 must with_plugin
 must cluster_start 2

@@ -1,7 +1,7 @@
 # lockstepctl backup test passes under writers, and names what a restore would get wrong.
 . "$(dirname "$0")/lib.sh"
-. "$(dirname "$0")/ctl.sh"
-. "$(dirname "$0")/backup.sh"
+. "$(dirname "$0")/lib/ctl.sh"
+. "$(dirname "$0")/lib/backup.sh"
 test_begin
 must cluster_start 1
 mkdir "$LS_WORK/scratch"

@@ -1,8 +1,8 @@
 # A backup has every commit of compressed and encrypted tables, whatever [mariabackup] says. Neither a backup that skips redo nor a
 # restore that cannot read a table exits with 0.
 . "$(dirname "$0")/lib.sh"
-. "$(dirname "$0")/ctl.sh"
-. "$(dirname "$0")/backup.sh"
+. "$(dirname "$0")/lib/ctl.sh"
+. "$(dirname "$0")/lib/backup.sh"
 test_begin
 keys=$LS_WORK/table-keys
 printf '%s\n' "1;$(openssl rand -hex 32)" "2;$(openssl rand -hex 32)" >"$keys"

@@ -2,10 +2,10 @@
 # their points. Then all nodes are deleted, and a new cluster is made of the bucket. RESTORE_SEED=N repeats the choices.
 PROFILE=production
 . "$(dirname "$0")/lib.sh"
-. "$(dirname "$0")/ctl.sh"
-. "$(dirname "$0")/backup.sh"
-. "$(dirname "$0")/restores.sh"
-. "$(dirname "$0")/bucket.sh"
+. "$(dirname "$0")/lib/ctl.sh"
+. "$(dirname "$0")/lib/backup.sh"
+. "$(dirname "$0")/backup/restores.sh"
+. "$(dirname "$0")/backup/bucket.sh"
 test_begin
 RANDOM=${RESTORE_SEED:=$$}
 say "  seed $RESTORE_SEED"

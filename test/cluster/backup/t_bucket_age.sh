@@ -1,9 +1,9 @@
 # The listings of a restore, of backup list and of an archiver's start do not grow with the archive: at 14 days and at 140, with a
 # piece every 2 s. The pieces after the node's own are only names. An archiver indexes the first 14 days, as after an upgrade.
 . "$(dirname "$0")/lib.sh"
-. "$(dirname "$0")/ctl.sh"
-. "$(dirname "$0")/backup.sh"
-. "$(dirname "$0")/strict_store.sh"
+. "$(dirname "$0")/lib/ctl.sh"
+. "$(dirname "$0")/lib/backup.sh"
+. "$(dirname "$0")/backup/strict_store.sh"
 test_begin
 DAY=43200
 # With `auto` the log gets an entry a minute after the last read, which the invented pieces would make a fork.

@@ -1,9 +1,9 @@
 # An S3 store that is misconfigured, throttles, cuts and damages requests, or stalls: each gives a clear error or is outlasted,
 # and holds no commit up. Listings of several pages, TLS, and a backup that stock tools read.
 . "$(dirname "$0")/lib.sh"
-. "$(dirname "$0")/ctl.sh"
-. "$(dirname "$0")/backup.sh"
-. "$(dirname "$0")/bucket.sh"
+. "$(dirname "$0")/lib/ctl.sh"
+. "$(dirname "$0")/lib/backup.sh"
+. "$(dirname "$0")/backup/bucket.sh"
 need zstd mbstream
 other_engines keep
 test_begin
@@ -12,7 +12,7 @@ mkdir "$LS_WORK/store"
 must openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 2 -subj /CN=store -addext subjectAltName=IP:127.0.0.1 \
     -keyout "$LS_WORK/store/tls.key" -out "$LS_WORK/store/tls.pem" 2>/dev/null
 must store_start -s3.port.https="$(port_of 5 8)" -s3.key.file="$LS_WORK/store/tls.key" -s3.cert.file="$LS_WORK/store/tls.pem"
-setsid python3 "$LS_ROOT/test/cluster/bad_store.py" "$(port_of 5 9)" "$(port_of 5 6)" "$LS_WORK/requests" 9>&- 2>/dev/null &
+setsid python3 "$LS_ROOT/test/cluster/backup/bad_store.py" "$(port_of 5 9)" "$(port_of 5 6)" "$LS_WORK/requests" 9>&- 2>/dev/null &
 LS_PID[proxy]=$!
 disown $!
 bad=(--s3-endpoint "http://127.0.0.1:$(port_of 5 9)")

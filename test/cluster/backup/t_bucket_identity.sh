@@ -1,8 +1,8 @@
 # A web identity token in place of a key, and server-side encryption, in a store that demands both.
 . "$(dirname "$0")/lib.sh"
-. "$(dirname "$0")/ctl.sh"
-. "$(dirname "$0")/backup.sh"
-. "$(dirname "$0")/strict_store.sh"
+. "$(dirname "$0")/lib/ctl.sh"
+. "$(dirname "$0")/lib/backup.sh"
+. "$(dirname "$0")/backup/strict_store.sh"
 test_begin
 must cluster_start 1
 must strict_store_start

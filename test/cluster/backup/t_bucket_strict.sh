@@ -1,9 +1,9 @@
 # A store that is as strict as AWS: signatures, tokens of pages, temporary keys that come late or expire, throttling while the node
 # is busy, and versions. backup list shows a truncated object.
 . "$(dirname "$0")/lib.sh"
-. "$(dirname "$0")/ctl.sh"
-. "$(dirname "$0")/backup.sh"
-. "$(dirname "$0")/strict_store.sh"
+. "$(dirname "$0")/lib/ctl.sh"
+. "$(dirname "$0")/lib/backup.sh"
+. "$(dirname "$0")/backup/strict_store.sh"
 test_begin
 NODE_CNF="innodb_log_file_size=32M"
 must cluster_start 1

@@ -2,8 +2,8 @@
 # One that was taken from a node leaves the cluster's own tables alone.
 # shellcheck shell=bash source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
-. "$(dirname "$0")/ctl.sh"
-. "$(dirname "$0")/dumps.sh"
+. "$(dirname "$0")/lib/ctl.sh"
+. "$(dirname "$0")/backup/dumps.sh"
 [ "${PATCHES:-}" != no ] || test_skip "a node without patches refuses the mysql schema"
 profile_without schema "the single server lacks that database"
 test_begin

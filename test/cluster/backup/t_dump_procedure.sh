@@ -2,10 +2,10 @@
 # dump has replaced the accounts that Lockstep needs.
 # shellcheck shell=bash source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
-. "$(dirname "$0")/ctl.sh"
-. "$(dirname "$0")/hosts.sh"
-. "$(dirname "$0")/setup.sh"
-. "$(dirname "$0")/dumps.sh"
+. "$(dirname "$0")/lib/ctl.sh"
+. "$(dirname "$0")/lib/hosts.sh"
+. "$(dirname "$0")/lib/setup.sh"
+. "$(dirname "$0")/backup/dumps.sh"
 test_begin
 SINGLE=4
 must mkdir "$LS_WORK/srv"

@@ -1,6 +1,6 @@
 # `lockstepctl log` shows what was committed and nothing else, and `log export` writes it as a binary log.
 . "$(dirname "$0")/lib.sh"
-. "$(dirname "$0")/ctl.sh"
+. "$(dirname "$0")/lib/ctl.sh"
 profile_without log_key "it compares a log in clear with an encrypted one"
 test_begin
 must cluster_prepare 2

@@ -1,7 +1,7 @@
 # An export with reservations of sequences replays, and no value is drawn again afterwards.
 # shellcheck source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
-. "$(dirname "$0")/ctl.sh"
+. "$(dirname "$0")/lib/ctl.sh"
 [ "${PATCHES:-}" != no ] || test_skip "reservations need cluster.transparent"
 test_begin
 must cluster_start 1

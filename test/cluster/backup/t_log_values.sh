@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # `lockstepctl log` prints values as the server does, and explains a time or a table that can match nothing.
-# shellcheck source=test/cluster/undo.sh
-. "$(dirname "$0")/undo.sh"
+# shellcheck source=test/cluster/backup/undo.sh
+. "$(dirname "$0")/backup/undo.sh"
 test_begin
 NODE_OPTIONS="gcache.size=8M"
 must cluster_start 1

@@ -1,6 +1,6 @@
 # The whole cluster goes back: to snapshots of all disks that were taken one after the other, then to a backup of one
 # server by mariabackup. Each time it is one cluster with the same rows, writes go on, and nothing written since is lost.
-. "$(dirname "$0")/start.sh"
+. "$(dirname "$0")/lib/start.sh"
 need mariabackup
 test_begin
 must cluster_start 3

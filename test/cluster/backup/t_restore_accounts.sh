@@ -1,7 +1,7 @@
 # Account statements end in a restore as they did in the cluster, and the account that replays them leaves no trace.
 . "$(dirname "$0")/lib.sh"
-. "$(dirname "$0")/ctl.sh"
-. "$(dirname "$0")/backup.sh"
+. "$(dirname "$0")/lib/ctl.sh"
+. "$(dirname "$0")/lib/backup.sh"
 test_begin
 must cluster_start 2
 login="IDENTIFIED BY 'Secret-pass-12'"

@@ -1,8 +1,8 @@
 # A restore applies the log as a node does: with the backup's settings for appliers, and in a server that has no network socket and
 # runs no events. Rows that do not fit end it.
 . "$(dirname "$0")/lib.sh"
-. "$(dirname "$0")/ctl.sh"
-. "$(dirname "$0")/backup.sh"
+. "$(dirname "$0")/lib/ctl.sh"
+. "$(dirname "$0")/lib/backup.sh"
 need ss
 without_switch
 test_begin

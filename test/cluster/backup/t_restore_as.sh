@@ -1,8 +1,8 @@
 # restore --table 'DB.*' --as 'OTHER.*' makes a copy in which nothing leads to the original, and in which no event runs.
 # shellcheck disable=SC2016 # backticks quote names
 . "$(dirname "$0")/lib.sh"
-. "$(dirname "$0")/ctl.sh"
-. "$(dirname "$0")/backup.sh"
+. "$(dirname "$0")/lib/ctl.sh"
+. "$(dirname "$0")/lib/backup.sh"
 NODE_CNF=$'event_scheduler=ON\nlog_bin_trust_function_creators=1'
 test_begin
 must cluster_start 2

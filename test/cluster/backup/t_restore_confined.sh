@@ -1,7 +1,7 @@
 # No storage engine of a restore connects to another server, and DDL on its tables still ends as in the cluster.
 . "$(dirname "$0")/lib.sh"
-. "$(dirname "$0")/ctl.sh"
-. "$(dirname "$0")/backup.sh"
+. "$(dirname "$0")/lib/ctl.sh"
+. "$(dirname "$0")/lib/backup.sh"
 test_begin
 must cluster_start 1
 must node_prepare 3 # the other server

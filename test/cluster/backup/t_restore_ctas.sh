@@ -2,7 +2,7 @@
 # provider's making, and CREATE TABLE ... LIKE a temporary table is two statements. Backups, restores and exports are exact
 # across them, and across statements that answer with a report.
 . "$(dirname "$0")/lib.sh"
-. "$(dirname "$0")/ctl.sh"
+. "$(dirname "$0")/lib/ctl.sh"
 test_begin
 must cluster_start 1
 store=$LS_WORK/archive

@@ -2,8 +2,8 @@
 # names what it leaves out. A name that cannot match fails before the copy. undo's advice leads there.
 # shellcheck disable=SC2016 # backticks quote names
 . "$(dirname "$0")/lib.sh"
-. "$(dirname "$0")/ctl.sh"
-. "$(dirname "$0")/backup.sh"
+. "$(dirname "$0")/lib/ctl.sh"
+. "$(dirname "$0")/lib/backup.sh"
 NODE_CNF=$'event_scheduler=ON\nlog_bin_trust_function_creators=1'
 test_begin
 must cluster_start 2

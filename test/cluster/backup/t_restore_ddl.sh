@@ -1,11 +1,11 @@
 # A restore ends each statement as it ended in the cluster, online and fenced changes too, and stops where the log cannot
 # prove how that was.
 . "$(dirname "$0")/lib.sh"
-. "$(dirname "$0")/ctl.sh"
-. "$(dirname "$0")/backup.sh"
-. "$(dirname "$0")/alter.sh"
+. "$(dirname "$0")/lib/ctl.sh"
+. "$(dirname "$0")/lib/backup.sh"
+. "$(dirname "$0")/lib/alter.sh"
 test_begin
-must gcc -shared -fPIC -o "$LS_WORK/hold_ddl.so" hold_ddl.c
+must gcc -shared -fPIC -o "$LS_WORK/hold_ddl.so" shims/hold_ddl.c
 NODE_PRELOAD=$LS_WORK/hold_ddl.so
 NODE_CNF="default-time-zone=+05:00
 div-precision-increment=7

@@ -1,7 +1,7 @@
 # A restore gives a table the values that SHOW CREATE TABLE does not print, and names the rows that it cannot bring back.
 . "$(dirname "$0")/lib.sh"
-. "$(dirname "$0")/ctl.sh"
-. "$(dirname "$0")/backup.sh"
+. "$(dirname "$0")/lib/ctl.sh"
+. "$(dirname "$0")/lib/backup.sh"
 test_begin
 must cluster_start 2
 in_shop() { client "$1" --default-character-set=utf8mb4 --batch --skip-column-names -e "SET wsrep_sync_wait = 15; USE shop; $2"; }

@@ -1,7 +1,7 @@
 # A restore runs no finished event again, and judges statements by the cluster's settings, such as skip_name_resolve.
 . "$(dirname "$0")/lib.sh"
-. "$(dirname "$0")/ctl.sh"
-. "$(dirname "$0")/backup.sh"
+. "$(dirname "$0")/lib/ctl.sh"
+. "$(dirname "$0")/lib/backup.sh"
 without_switch
 test_begin
 must cluster_start 1

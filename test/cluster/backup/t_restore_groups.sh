@@ -1,8 +1,8 @@
 # A restore applies small write-sets in groups, unless the backup's node had apply.groups=no. Rows that do not fit are named by their own seqno.
-# shellcheck shell=bash source=test/cluster/groups.sh
-. "$(dirname "$0")/groups.sh"
-. "$(dirname "$0")/ctl.sh"
-. "$(dirname "$0")/backup.sh"
+# shellcheck shell=bash source=test/cluster/lib/groups.sh
+. "$(dirname "$0")/lib/groups.sh"
+. "$(dirname "$0")/lib/ctl.sh"
+. "$(dirname "$0")/lib/backup.sh"
 needs_groups
 test_begin
 must cluster_start 1

@@ -1,9 +1,9 @@
 # A restored node has no GTID of another domain than its cluster's. A joiner would lack it, and a replica that moves from there to the
 # first node would stop with error 1236.
 . "$(dirname "$0")/lib.sh"
-. "$(dirname "$0")/ctl.sh"
-. "$(dirname "$0")/backup.sh"
-. "$(dirname "$0")/binlog.sh"
+. "$(dirname "$0")/lib/ctl.sh"
+. "$(dirname "$0")/lib/backup.sh"
+. "$(dirname "$0")/lib/binlog.sh"
 test_begin
 NODE_CNF=$BINLOG_CNF
 must cluster_of_old_tools 9404e66b

@@ -2,10 +2,10 @@
 # what this cluster had at that point, and while status is healthy, every point restores. RESTORE_SEED=N repeats the choices,
 # ARCHIVE_KIND=plain, file or s3 is the archive, and EVENTS a list of the functions below.
 . "$(dirname "$0")/lib.sh"
-. "$(dirname "$0")/ctl.sh"
-. "$(dirname "$0")/backup.sh"
-. "$(dirname "$0")/restores.sh"
-. "$(dirname "$0")/strict_store.sh"
+. "$(dirname "$0")/lib/ctl.sh"
+. "$(dirname "$0")/lib/backup.sh"
+. "$(dirname "$0")/backup/restores.sh"
+. "$(dirname "$0")/backup/strict_store.sh"
 RANDOM=${RESTORE_SEED:=$$}
 kinds=(plain file s3)
 kind=${ARCHIVE_KIND:-${kinds[RESTORE_SEED % 3]}}

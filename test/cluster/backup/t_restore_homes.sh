@@ -2,8 +2,8 @@
 # under its own option file. A statement whose user variable the log lacks is refused. A copy that is behind the
 # position that the server reported is replayed from its own.
 . "$(dirname "$0")/lib.sh"
-. "$(dirname "$0")/ctl.sh"
-. "$(dirname "$0")/backup.sh"
+. "$(dirname "$0")/lib/ctl.sh"
+. "$(dirname "$0")/lib/backup.sh"
 profile_without binlog "with it, the log has the user variables"
 profile_without log_key "the test edits a record of the archive"
 need zstd

@@ -1,7 +1,7 @@
 # IF EXISTS makes the server clear an error that its appliers have seen. That is no mismatch, and stops no restore.
 . "$(dirname "$0")/lib.sh"
-. "$(dirname "$0")/ctl.sh"
-. "$(dirname "$0")/backup.sh"
+. "$(dirname "$0")/lib/ctl.sh"
+. "$(dirname "$0")/lib/backup.sh"
 test_begin
 must cluster_start 2
 must sql 1 "CREATE DATABASE t; CREATE TABLE t.a (id INT PRIMARY KEY); CREATE TABLE t.b LIKE t.a"

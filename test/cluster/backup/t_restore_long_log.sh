@@ -1,7 +1,7 @@
 # A restore from an encrypted bucket needs no disk for the whole log, and does not take a log that is gone for an empty one.
 . "$(dirname "$0")/lib.sh"
-. "$(dirname "$0")/ctl.sh"
-. "$(dirname "$0")/backup.sh"
+. "$(dirname "$0")/lib/ctl.sh"
+. "$(dirname "$0")/lib/backup.sh"
 need unshare
 test_begin
 NODE_OPTIONS="gcache.size=8M" # for small segments

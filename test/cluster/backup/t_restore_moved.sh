@@ -2,10 +2,10 @@
 # machine's option files say.
 # shellcheck shell=bash source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
-# shellcheck source=test/cluster/ctl.sh
-. "$(dirname "$0")/ctl.sh"
-# shellcheck source=test/cluster/backup.sh
-. "$(dirname "$0")/backup.sh"
+# shellcheck source=test/cluster/lib/ctl.sh
+. "$(dirname "$0")/lib/ctl.sh"
+# shellcheck source=test/cluster/lib/backup.sh
+. "$(dirname "$0")/lib/backup.sh"
 test_begin
 must cp -a /usr/lib/mysql/plugin "$LS_WORK/plugins"
 must mv "$LS_WORK/plugins/ha_example.so" "$LS_WORK/plugins/ha_own.so"

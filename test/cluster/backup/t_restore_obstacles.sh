@@ -1,7 +1,7 @@
 # status asks for a new backup after each event that an earlier one cannot be restored across, and after no other.
-# shellcheck shell=bash source=test/cluster/scrub.sh
-. "$(dirname "$0")/scrub.sh"
-. "$(dirname "$0")/backup.sh"
+# shellcheck shell=bash source=test/cluster/lib/scrub.sh
+. "$(dirname "$0")/lib/scrub.sh"
+. "$(dirname "$0")/lib/backup.sh"
 
 warns() { wait_until 90 status_warns 1 "newest backup may not restore.*$1.*Run 'lockstepctl backup'" >/dev/null; }
 has_obstacle() { status_has "'restore' in j['jobs']" >/dev/null; }
@@ -12,7 +12,7 @@ damage() { alone 3 "UPDATE t.a SET v = v + 1 WHERE id = 1"; }
 ignoring_ddl_errors
 test_begin
 must with_plugin
-must gcc -shared -fPIC -o "$LS_WORK/hold_ddl.so" hold_ddl.c
+must gcc -shared -fPIC -o "$LS_WORK/hold_ddl.so" shims/hold_ddl.c
 NODE_PRELOAD=$LS_WORK/hold_ddl.so
 must cluster_start 3
 must sql 1 "CREATE DATABASE t; CREATE TABLE t.a (id INT PRIMARY KEY, v INT) SELECT seq AS id, 0 AS v FROM t.seq_1_to_50; CREATE TABLE t.b LIKE t.a"

@@ -1,9 +1,9 @@
 # Random transactions and DDL on all nodes under faults; then restores to random seqnos equal the checksums taken there.
 # RESTORE_SEED=N repeats the choices.
 . "$(dirname "$0")/lib.sh"
-. "$(dirname "$0")/ctl.sh"
-. "$(dirname "$0")/backup.sh"
-. "$(dirname "$0")/restores.sh"
+. "$(dirname "$0")/lib/ctl.sh"
+. "$(dirname "$0")/lib/backup.sh"
+. "$(dirname "$0")/backup/restores.sh"
 test_begin
 RANDOM=${RESTORE_SEED:=$$}
 say "  seed $RESTORE_SEED"

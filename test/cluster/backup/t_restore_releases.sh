@@ -2,10 +2,10 @@
 # An archive that a release's own provider and lockstepctl have written is restored whole: its backup, and the rows and DDL of its log.
 # shellcheck source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
-# shellcheck source=test/cluster/ctl.sh
-. "$(dirname "$0")/ctl.sh"
-# shellcheck source=test/cluster/backup.sh
-. "$(dirname "$0")/backup.sh"
+# shellcheck source=test/cluster/lib/ctl.sh
+. "$(dirname "$0")/lib/ctl.sh"
+# shellcheck source=test/cluster/lib/backup.sh
+. "$(dirname "$0")/lib/backup.sh"
 profile_without encryption "0.2.0 cannot back up encrypted tables"
 profile_without mariabackup "0.2.0 sends that password with another name"
 # VERSION:COMMIT. 0.1.0 had no archive.

@@ -1,8 +1,8 @@
 # A restore on another machine replays with the settings, plugins and time zone of the cluster, keeps the status of events, and
 # crosses statement-based events and DELETE HISTORY.
 . "$(dirname "$0")/lib.sh"
-. "$(dirname "$0")/ctl.sh"
-. "$(dirname "$0")/backup.sh"
+. "$(dirname "$0")/lib/ctl.sh"
+. "$(dirname "$0")/lib/backup.sh"
 without_switch
 other_engines keep
 test_begin

@@ -1,8 +1,8 @@
 # A restore does not repeat a TRUNCATE on another server. It refuses --skip for rows, rows from outside,
 # and a log that is damaged just after DDL.
 . "$(dirname "$0")/lib.sh"
-. "$(dirname "$0")/ctl.sh"
-. "$(dirname "$0")/backup.sh"
+. "$(dirname "$0")/lib/ctl.sh"
+. "$(dirname "$0")/lib/backup.sh"
 test_begin
 must cluster_start 1
 must sql 1 "CREATE DATABASE t; USE t; INSTALL SONAME 'ha_federatedx'; CREATE TABLE a (id SERIAL);

@@ -1,8 +1,8 @@
 # After random schemas and concurrent SQL, a restore has the cluster's rows, definitions and accounts. SEEDS="7 8" runs other seeds of
 # test/sqlgen. Each seed's backup has the data of the seed before it.
 . "$(dirname "$0")/lib.sh"
-. "$(dirname "$0")/ctl.sh"
-. "$(dirname "$0")/backup.sh"
+. "$(dirname "$0")/lib/ctl.sh"
+. "$(dirname "$0")/lib/backup.sh"
 test_begin
 # A cached thread can pass error 1213 on to a new connection (docs/reference/server-faults.md).
 NODE_CNF="thread-cache-size=0

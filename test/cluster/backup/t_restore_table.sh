@@ -1,8 +1,8 @@
 # restore --table brings dropped and ruined tables into a running cluster, with exact values, foreign keys and triggers.
 # shellcheck disable=SC2016 # backticks quote names
 . "$(dirname "$0")/lib.sh"
-. "$(dirname "$0")/ctl.sh"
-. "$(dirname "$0")/backup.sh"
+. "$(dirname "$0")/lib/ctl.sh"
+. "$(dirname "$0")/lib/backup.sh"
 test_begin
 must cluster_start 2
 restores() { exits_with "$1" connected 1 restore "$LS_WORK/archive" --before "$mistake" --yes --json "${@:2}"; }
@@ -61,7 +61,7 @@ must sql 1 "USE shop; DROP TABLE newer; ALTER TABLE orders DROP code"
 expect_same "nothing has changed" "$ruined" "$(on_second "CHECKSUM TABLE orders; SHOW TABLES")"
 
 # Stopped before each statement that changes the tables, the command is killed at the last of them.
-must cc -shared -fPIC -o "$LS_WORK/stop_before.so" "$LS_ROOT/test/cluster/stop_before.c" -ldl
+must cc -shared -fPIC -o "$LS_WORK/stop_before.so" "$LS_ROOT/test/cluster/shims/stop_before.c" -ldl
 is_stopped() { [ "$(ps -o state= -p "${LS_PID[restore]}")" = T ]; }
 # killed_before REGEX COUNT ARG...
 killed_before() {

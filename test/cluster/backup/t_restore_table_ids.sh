@@ -1,8 +1,8 @@
 # Each node has table ids of its own, and NEXTVAL() leaves a table map without rows at the end of its write-set. No table map reaches
 # the next transaction in a restore or an export.
 . "$(dirname "$0")/lib.sh"
-. "$(dirname "$0")/ctl.sh"
-. "$(dirname "$0")/backup.sh"
+. "$(dirname "$0")/lib/ctl.sh"
+. "$(dirname "$0")/lib/backup.sh"
 test_begin
 without_switch # with it, NEXTVAL() sends a write-set of its own
 must cluster_start 2

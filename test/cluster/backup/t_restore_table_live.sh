@@ -1,8 +1,8 @@
 # restore --table --replace changes no other table: at each of its steps a trigger fires once for a row, in its order, also after a
 # kill and after a failure. It names the triggers and views that it costs. Names are taken in any case, also by log and undo.
 . "$(dirname "$0")/lib.sh"
-. "$(dirname "$0")/ctl.sh"
-. "$(dirname "$0")/backup.sh"
+. "$(dirname "$0")/lib/ctl.sh"
+. "$(dirname "$0")/lib/backup.sh"
 test_begin
 NODE_CNF="lower_case_table_names=1"
 must cluster_start 2
@@ -32,7 +32,7 @@ expect "log takes a name in any case" eval "exits_with 0 connected 1 log --table
 expect "also without a server" eval "exits_with 0 on 1 log --from $LS_WORK/archive --table Shop.Orders && ctl_said 'orders: 1 deleted'"
 expect "so does undo" exits_with 0 connected 1 undo "$mistake" --table Shop.Orders --yes
 
-must cc -shared -fPIC -o "$LS_WORK/stop_before.so" "$LS_ROOT/test/cluster/stop_before.c" -ldl
+must cc -shared -fPIC -o "$LS_WORK/stop_before.so" "$LS_ROOT/test/cluster/shims/stop_before.c" -ldl
 id=0
 is_stopped() { [ "$(ps -o state= -p "${LS_PID[restore]}")" = T ]; }
 stopped_before() {

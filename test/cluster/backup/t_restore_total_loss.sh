@@ -1,9 +1,9 @@
 # After the loss of all data, one restore, one init, and invite and join bring a cluster back: on a data directory that is a mount
 # point, and with the lost cluster's option files, whether lockstepctl or an operator has written them.
 . "$(dirname "$0")/lib.sh"
-. "$(dirname "$0")/ctl.sh"
-. "$(dirname "$0")/hosts.sh"
-. "$(dirname "$0")/setup.sh"
+. "$(dirname "$0")/lib/ctl.sh"
+. "$(dirname "$0")/lib/hosts.sh"
+. "$(dirname "$0")/lib/setup.sh"
 test_begin
 mkdir "$LS_WORK/srv"
 must hosts_make 2

@@ -1,8 +1,8 @@
 # restore --table brings system-versioned tables back with their history, equal on all nodes, and refuses those that it cannot.
 # shellcheck disable=SC2016 # backticks quote names
 . "$(dirname "$0")/lib.sh"
-. "$(dirname "$0")/ctl.sh"
-. "$(dirname "$0")/backup.sh"
+. "$(dirname "$0")/lib/ctl.sh"
+. "$(dirname "$0")/lib/backup.sh"
 test_begin
 must cluster_start 2
 restores() { exits_with "$1" connected 1 restore "$LS_WORK/archive" --before "$mistake" --yes --json "${@:2}"; }

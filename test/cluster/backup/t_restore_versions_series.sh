@@ -1,8 +1,8 @@
 # A system-versioned table from a backup of MariaDB 10.11 keeps its current rows on newer servers, where time ends in 2106.
 . "$(dirname "$0")/lib.sh"
-. "$(dirname "$0")/ctl.sh"
-. "$(dirname "$0")/backup.sh"
-. "$(dirname "$0")/newer_series.sh"
+. "$(dirname "$0")/lib/ctl.sh"
+. "$(dirname "$0")/lib/backup.sh"
+. "$(dirname "$0")/lib/newer_series.sh"
 profile_without slow_syncs "the newer server runs on its own C library"
 test_begin
 newer_prepare

@@ -1,7 +1,7 @@
 # `lockstepctl undo` restores every column type exactly, and refuses what it cannot prove.
 # shellcheck disable=SC2016 # backticks are SQL
-# shellcheck source=test/cluster/undo.sh
-. "$(dirname "$0")/undo.sh"
+# shellcheck source=test/cluster/backup/undo.sh
+. "$(dirname "$0")/backup/undo.sh"
 test_begin
 must cluster_start 2
 

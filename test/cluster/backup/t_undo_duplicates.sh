@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # In a table without a key, `lockstepctl undo` leaves the older rows that equal those which it has taken back already.
-# shellcheck source=test/cluster/undo.sh
-. "$(dirname "$0")/undo.sh"
+# shellcheck source=test/cluster/backup/undo.sh
+. "$(dirname "$0")/backup/undo.sh"
 test_begin
 must cluster_start 1
 undo() { ctl_exits 0 1 undo "$@" --yes; }

@@ -1,8 +1,8 @@
 # shellcheck shell=bash
 # `lockstepctl undo` tells foreign keys apart that InnoDB lists under one name, as MariaDB 12.1 does with most of them.
 # Earlier series do so in a database with a long file name, behind which they cut the key's name off.
-# shellcheck source=test/cluster/undo.sh
-. "$(dirname "$0")/undo.sh"
+# shellcheck source=test/cluster/backup/undo.sh
+. "$(dirname "$0")/backup/undo.sh"
 test_begin
 must cluster_start 2
 

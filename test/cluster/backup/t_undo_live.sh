@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # `lockstepctl undo` on tables that are in use: later writes stay, conflicts are listed, and harmless DDL is no obstacle.
-# shellcheck source=test/cluster/undo.sh
-. "$(dirname "$0")/undo.sh"
+# shellcheck source=test/cluster/backup/undo.sh
+. "$(dirname "$0")/backup/undo.sh"
 test_begin
 must cluster_start 2
 conflicts=$LS_WORK/conflicts.json

@@ -1,7 +1,7 @@
 # A node that follows an asynchronous source applies each transaction once after kill -9, and resumes by itself. By file position it
 # stays stopped, and the advice of its error continues at the right place. The source, node3, is no member.
 . "$(dirname "$0")/lib.sh"
-. "$(dirname "$0")/async_source.sh"
+. "$(dirname "$0")/lib/async_source.sh"
 test_begin
 # A node without patches corrects its position only once it is Synced.
 restart() { log_mark 1 && node_start 1 "$@" && { [ "${PATCHES:-}" != no ] || wait_until 30 log_adds 1 "gtid_slave_pos is corrected"; }; }

@@ -2,7 +2,7 @@
 # without a binary log, with one, and with wsrep_gtid_mode. After an SST without that mode it stays stopped. The source, node3, is no member.
 # CREATE TABLE ... SELECT reaches all nodes in both formats, and so does later DDL.
 . "$(dirname "$0")/lib.sh"
-. "$(dirname "$0")/async_source.sh"
+. "$(dirname "$0")/lib/async_source.sh"
 profile_without binlog "the test adds its settings one by one"
 test_begin
 NODE_CNF=$'slave-parallel-threads=4\nrelay-log=relay\nserver-id=1\nwsrep-sst-method=rsync'

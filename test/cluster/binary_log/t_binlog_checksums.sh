@@ -1,7 +1,7 @@
 # With log_bin, MariaDB 11 adds checksums to the rows of a connection that began to write under wsrep_on=OFF. Its later commits reach all nodes or none.
 # shellcheck shell=bash source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
-. "$(dirname "$0")/ctl.sh"
+. "$(dirname "$0")/lib/ctl.sh"
 profile_without encryption "an encrypted binary log has no such checksums"
 NODE_CNF+=$'\nlog-bin=bin\nlog-slave-updates\nserver-id=1'
 test_begin

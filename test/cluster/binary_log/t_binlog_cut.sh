@@ -2,7 +2,7 @@
 # idle node, or with sync_binlog=1.
 # shellcheck shell=bash source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
-. "$(dirname "$0")/binlog.sh"
+. "$(dirname "$0")/lib/binlog.sh"
 test_begin
 NODE_CNF="$BINLOG_CNF
 sync-binlog=0

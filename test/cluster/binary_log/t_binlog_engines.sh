@@ -2,7 +2,7 @@
 # again, and logs plain inserts: an asynchronous replica would stop at a delete or an update of rows that it never had.
 # shellcheck shell=bash source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
-. "$(dirname "$0")/binlog.sh"
+. "$(dirname "$0")/lib/binlog.sh"
 other_engines keep
 test_begin
 NODE_CNF=$BINLOG_CNF

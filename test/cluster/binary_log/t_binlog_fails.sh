@@ -2,7 +2,7 @@
 # not stay Synced, and its client must not hear that the commit has failed. Its database is sound, unless a later commit has got in.
 # shellcheck shell=bash source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
-. "$(dirname "$0")/binlog.sh"
+. "$(dirname "$0")/lib/binlog.sh"
 test_begin
 need chattr
 NODE_CNF=$BINLOG_CNF

@@ -2,7 +2,7 @@
 # says so, and logs the new transactions that get the same seqnos, also after another crash.
 # shellcheck shell=bash source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
-. "$(dirname "$0")/binlog.sh"
+. "$(dirname "$0")/lib/binlog.sh"
 needs_patches "binary log that is ahead of InnoDB"
 test_begin
 NODE_OPTIONS="cluster.guarantees=galera"

@@ -2,7 +2,7 @@
 # the last before kill -9, they keep their GTIDs, which gtid_strict_mode checks, and are logged once.
 # shellcheck shell=bash source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
-. "$(dirname "$0")/binlog.sh"
+. "$(dirname "$0")/lib/binlog.sh"
 NODE_OPTIONS="cluster.managed=no" # no commit may sync InnoDB
 without_switch
 other_engines keep

@@ -2,7 +2,7 @@
 # binary log has and skip earlier transactions, and the write-set log would bring others into the binary log a second time.
 # shellcheck shell=bash source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
-. "$(dirname "$0")/binlog.sh"
+. "$(dirname "$0")/lib/binlog.sh"
 NODE_OPTIONS="cluster.managed=no" # no commit may sync InnoDB
 needs_patches "binary log that is ahead of InnoDB"
 test_begin

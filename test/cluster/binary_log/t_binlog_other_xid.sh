@@ -2,7 +2,7 @@
 # type of an Xid, because no released server writes another format.
 # shellcheck shell=bash source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
-. "$(dirname "$0")/binlog.sh"
+. "$(dirname "$0")/lib/binlog.sh"
 profile_without encryption "the test changes a byte of the binary log"
 test_begin
 NODE_CNF="$BINLOG_CNF

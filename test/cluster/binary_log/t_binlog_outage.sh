@@ -1,9 +1,9 @@
 # What a crash of 0.6.0 has left opens as it is, also with files of the binary log missing. If that release has already marked all
 # nodes as inconsistent, the manual's steps bring the cluster back.
-# shellcheck shell=bash source=test/cluster/upgrades.sh
-. "$(dirname "$0")/upgrades.sh"
-# shellcheck source=test/cluster/binlog.sh
-. "$(dirname "$0")/binlog.sh"
+# shellcheck shell=bash source=test/cluster/lib/upgrades.sh
+. "$(dirname "$0")/lib/upgrades.sh"
+# shellcheck source=test/cluster/lib/binlog.sh
+. "$(dirname "$0")/lib/binlog.sh"
 NODE_OPTIONS="cluster.managed=no" # no commit may sync InnoDB
 test_begin
 NODE_CNF="$BINLOG_CNF

@@ -2,7 +2,7 @@
 # row once, because no query id is taken for a seqno.
 # shellcheck shell=bash source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
-. "$(dirname "$0")/binlog.sh"
+. "$(dirname "$0")/lib/binlog.sh"
 needs_patches "single sync"
 test_begin
 NODE_CNF="$BINLOG_CNF
@@ -78,7 +78,7 @@ own_rows() { sql 2 "SELECT GROUP_CONCAT(k ORDER BY k SEPARATOR '') FROM t.own"; 
 expect_same "the server's recovery has committed them" ab "$(own_rows)"
 
 must mkdir -m 755 "$LS_WORK/bin"
-must "$LS_ROOT/test/cluster/other_server.py" "$(command -v mariadbd)" "$LS_WORK/bin/mariadbd" idle thd_get_xid
+must "$LS_ROOT/test/cluster/programs/other_server.py" "$(command -v mariadbd)" "$LS_WORK/bin/mariadbd" idle thd_get_xid
 without_provider() {
     [ "$round" = 1 ] || { must node_stop 2 && must node_start 2; } # the other server syncs each commit
     crash_ahead "$insert; FLUSH LOCAL BINARY LOGS; $insert; $insert"

@@ -2,7 +2,7 @@
 # A replica that follows by file and offset goes on. So it is after a second cut during the recovery, and after a bootstrap.
 # shellcheck shell=bash source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
-. "$(dirname "$0")/binlog.sh"
+. "$(dirname "$0")/lib/binlog.sh"
 NODE_OPTIONS="cluster.managed=no" # no commit may sync InnoDB
 test_begin
 NODE_CNF="$BINLOG_CNF

@@ -2,9 +2,9 @@
 # that could tell, it starts and says so.
 # shellcheck shell=bash source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
-. "$(dirname "$0")/binlog.sh"
-# shellcheck source=test/cluster/ctl.sh
-. "$(dirname "$0")/ctl.sh"
+. "$(dirname "$0")/lib/binlog.sh"
+# shellcheck source=test/cluster/lib/ctl.sh
+. "$(dirname "$0")/lib/ctl.sh"
 needs_patches "binary log that is ahead of InnoDB"
 test_begin
 NODE_CNF="$BINLOG_CNF

@@ -1,8 +1,8 @@
 # A node that is an asynchronous replica reads its position from InnoDB when it starts, before the write-set log has brought anything
 # back. So it syncs InnoDB at each commit, and repeats none of its source's transactions after kill -9. The source, node3, is no member.
-# shellcheck shell=bash source=test/cluster/doctor.sh
-. "$(dirname "$0")/doctor.sh"
-. "$(dirname "$0")/binlog.sh"
+# shellcheck shell=bash source=test/cluster/lib/doctor.sh
+. "$(dirname "$0")/lib/doctor.sh"
+. "$(dirname "$0")/lib/binlog.sh"
 test_begin
 NODE_CNF=$'log-bin=bin\nlog-slave-updates\nserver-id=1\nwsrep-gtid-mode=ON\nwsrep-gtid-domain-id=7'
 must cluster_start 2

@@ -1,7 +1,7 @@
 # After RESET MASTER, whose files can get any number, a crash leaves each row in the binary log once.
 # shellcheck shell=bash source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
-. "$(dirname "$0")/binlog.sh"
+. "$(dirname "$0")/lib/binlog.sh"
 test_begin
 NODE_CNF="$BINLOG_CNF
 innodb-flush-log-at-trx-commit=1"

@@ -3,7 +3,7 @@
 # BESIDE names some rounds.
 # shellcheck shell=bash source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
-. "$(dirname "$0")/binlog.sh"
+. "$(dirname "$0")/lib/binlog.sh"
 test_begin
 NODE_CNF="$BINLOG_CNF
 sync-binlog=1

@@ -1,7 +1,7 @@
 # With wsrep_gtid_mode, write-sets that change only a sequence alternate with streaming transactions. Every binary log stays readable.
 # shellcheck shell=bash source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
-. "$(dirname "$0")/binlog.sh"
+. "$(dirname "$0")/lib/binlog.sh"
 NODE_OPTIONS="cluster.managed=no" # no commit may sync InnoDB
 without_switch
 test_begin

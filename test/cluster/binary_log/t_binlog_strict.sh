@@ -2,7 +2,7 @@
 # cluster's next GTID. A replay logs nothing if its session has sql_log_bin=0. A clean restart after a sequence's write-set reports nothing.
 # shellcheck shell=bash source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
-. "$(dirname "$0")/binlog.sh"
+. "$(dirname "$0")/lib/binlog.sh"
 . "$(dirname "$0")/../../scripts/lib/session.sh"
 without_switch
 other_engines keep

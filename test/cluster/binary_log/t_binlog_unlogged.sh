@@ -1,7 +1,7 @@
 # A crash does not put a transaction with sql_log_bin=0 into its node's binary log.
 # shellcheck shell=bash source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
-. "$(dirname "$0")/binlog.sh"
+. "$(dirname "$0")/lib/binlog.sh"
 test_begin
 NODE_CNF="$BINLOG_CNF
 sync-binlog=1

@@ -1,9 +1,9 @@
 # A cluster of 0.5.0 with log_bin loses power, and starts with this release, also on a node that has tagged its Xids. Every binary log
 # has each row once, and an asynchronous replica goes on.
-# shellcheck shell=bash source=test/cluster/upgrades.sh
-. "$(dirname "$0")/upgrades.sh"
-# shellcheck source=test/cluster/binlog.sh
-. "$(dirname "$0")/binlog.sh"
+# shellcheck shell=bash source=test/cluster/lib/upgrades.sh
+. "$(dirname "$0")/lib/upgrades.sh"
+# shellcheck source=test/cluster/lib/binlog.sh
+. "$(dirname "$0")/lib/binlog.sh"
 test_begin
 NODE_CNF="$BINLOG_CNF
 sync-binlog=1

@@ -1,7 +1,7 @@
 # The commit of a streamed transaction fails certification. It takes a GTID on no node, so later transactions have the same on all.
 # shellcheck shell=bash source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
-. "$(dirname "$0")/binlog.sh"
+. "$(dirname "$0")/lib/binlog.sh"
 test_begin
 NODE_CNF="$BINLOG_CNF
 wsrep-slave-threads=1"

@@ -2,8 +2,8 @@
 # With an encrypted log, a node writes a large write-set of long statements to its binary log, as those of a dump are.
 # shellcheck source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
-# shellcheck source=test/cluster/large.sh
-. "$(dirname "$0")/large.sh"
+# shellcheck source=test/cluster/lib/large.sh
+. "$(dirname "$0")/lib/large.sh"
 test_begin
 NODE_CNF="log-bin=bin
 log-slave-updates"

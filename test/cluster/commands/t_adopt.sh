@@ -2,14 +2,14 @@
 # init gives. Writes go on, the command is killed at each step, and afterwards the cluster invites a node.
 # shellcheck source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
-. "$(dirname "$0")/ctl.sh"
-. "$(dirname "$0")/hosts.sh"
-. "$(dirname "$0")/setup.sh"
-. "$(dirname "$0")/adopt.sh"
+. "$(dirname "$0")/lib/ctl.sh"
+. "$(dirname "$0")/lib/hosts.sh"
+. "$(dirname "$0")/lib/setup.sh"
+. "$(dirname "$0")/commands/adopt.sh"
 test_begin
 need rsync
 must hosts_make 4
-for i in 1 3; do must gcc -shared -fPIC -o "$LS_WORK/db$i/home/kill_at.so" "$LS_ROOT/test/cluster/kill_at.c"; done
+for i in 1 3; do must gcc -shared -fPIC -o "$LS_WORK/db$i/home/kill_at.so" "$LS_ROOT/test/cluster/shims/kill_at.c"; done
 name="MariaDB Galera Cluster"
 must by_hand 1 /etc/mysql/my.cnf "$name" "gcache.size=16M;log.retention=P2D" wsrep_sst_method=rsync
 must by_hand 2 "$OWN_FILE" "$name" "gcache.size=16M" wsrep_sst_method=rsync bind_address=0.0.0.0

@@ -3,14 +3,14 @@
 # With SHARED=1 all members have one self-signed certificate, as in Galera's manual.
 # shellcheck source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
-. "$(dirname "$0")/ctl.sh"
-. "$(dirname "$0")/hosts.sh"
-. "$(dirname "$0")/setup.sh"
-. "$(dirname "$0")/adopt.sh"
+. "$(dirname "$0")/lib/ctl.sh"
+. "$(dirname "$0")/lib/hosts.sh"
+. "$(dirname "$0")/lib/setup.sh"
+. "$(dirname "$0")/commands/adopt.sh"
 test_begin
 need openssl gzip
 must hosts_make 5
-must gcc -shared -fPIC -o "$LS_WORK/db4/home/kill_at.so" "$LS_ROOT/test/cluster/kill_at.c"
+must gcc -shared -fPIC -o "$LS_WORK/db4/home/kill_at.so" "$LS_ROOT/test/cluster/shims/kill_at.c"
 new_certificate() { openssl req -x509 -newkey rsa:2048 -nodes -days 365 "$@" 2>/dev/null; }
 must new_certificate -subj /CN=former-ca -keyout "$LS_WORK/ca.key" -out "$LS_WORK/ca.pem"
 options="socket.ssl_key=/etc/former/key.pem;socket.ssl_cert=/etc/former/cert.pem"

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # As root on a node, lockstepctl needs no options: the nodes have only Debian's accounts until admin-login runs on one.
 . "$(dirname "$0")/lib.sh"
-. "$(dirname "$0")/admin.sh"
+. "$(dirname "$0")/lib/admin.sh"
 test_begin
 must with_plugin
 must debian_cluster

@@ -1,7 +1,7 @@
 # `diagnose` and its report need neither space in a server's tmpdir, nor quorum.
 # shellcheck source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
-. "$(dirname "$0")/apply_again.sh"
+. "$(dirname "$0")/lib/apply_again.sh"
 test_begin
 must cluster_start_with_tmpdirs
 must sql 1 "CREATE DATABASE t; CREATE TABLE t.c (id INT PRIMARY KEY, v LONGTEXT); INSERT INTO t.c VALUES (1, '')"

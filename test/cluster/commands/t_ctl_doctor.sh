@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # lockstepctl doctor is content with a sound cluster, and finds each mistake on the node that has it.
-# shellcheck source=test/cluster/doctor.sh
-. "$(dirname "$0")/doctor.sh"
+# shellcheck source=test/cluster/lib/doctor.sh
+. "$(dirname "$0")/lib/doctor.sh"
 NODE_OPTIONS="read.mode=quorum" # for the check of causal reads
 ignoring_ddl_errors
 without_read_wait

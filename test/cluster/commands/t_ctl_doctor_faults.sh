@@ -1,8 +1,8 @@
 # shellcheck shell=bash
 # lockstepctl doctor finds what takes a restart or a fault to set up: distant nodes, a slow disk, a short log, a server
 # without some internals, certificates that expire, an SST in clear text, two nodes of one name, and a node that hangs.
-# shellcheck source=test/cluster/doctor.sh
-. "$(dirname "$0")/doctor.sh"
+# shellcheck source=test/cluster/lib/doctor.sh
+. "$(dirname "$0")/lib/doctor.sh"
 test_begin
 must spaces_make_far 3 10000
 must with_plugin

@@ -1,8 +1,8 @@
 # shellcheck shell=bash
 # lockstepctl doctor, tls status and verify on a Galera cluster, with certificates from `tls init`.
 PROVIDER=/usr/lib/galera/libgalera_smm.so
-# shellcheck source=test/cluster/doctor.sh
-. "$(dirname "$0")/doctor.sh"
+# shellcheck source=test/cluster/lib/doctor.sh
+. "$(dirname "$0")/lib/doctor.sh"
 test_begin
 must "$(ctl_program)" --no-defaults tls init --dir "$LS_WORK/ca" --days 20 all >/dev/null
 server_owns "$LS_WORK/ca"

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # status shows a drain at once, and drain says when no health endpoint heeds it. Namespaces keep other programs' ports away.
 . "$(dirname "$0")/lib.sh"
-. "$(dirname "$0")/ctl.sh"
+. "$(dirname "$0")/lib/ctl.sh"
 test_begin
 must with_plugin
 must spaces_make 2

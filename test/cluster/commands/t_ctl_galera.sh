@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # lockstepctl on a Galera cluster: what works, and a clear line for what does not.
 . "$(dirname "$0")/lib.sh"
-. "$(dirname "$0")/ctl.sh"
+. "$(dirname "$0")/lib/ctl.sh"
 PROVIDER=/usr/lib/galera/libgalera_smm.so
 test_begin
 must cluster_start 2

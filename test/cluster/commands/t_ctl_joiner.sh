@@ -2,9 +2,9 @@
 # A joiner that receives an SST takes no SQL, yet lockstepctl and the health daemon show its progress. Its name has a quote,
 # a Latin-1 byte and a terminal's escape sequence, and the status plugin is not loaded.
 . "$(dirname "$0")/lib.sh"
-. "$(dirname "$0")/ctl.sh"
+. "$(dirname "$0")/lib/ctl.sh"
 test_begin
-. "$(dirname "$0")/sst.sh"
+. "$(dirname "$0")/lib/sst.sh"
 must spaces_make 2
 must cluster_prepare 2
 must node_start 1 --wsrep-new-cluster

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # How lockstepctl finds a server and logs in: option files, passwords, protocols, and a server that hangs.
 . "$(dirname "$0")/lib.sh"
-. "$(dirname "$0")/ctl.sh"
+. "$(dirname "$0")/lib/ctl.sh"
 test_begin
 NODES=1
 must openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -days 2 -subj /CN=127.0.0.1 \

@@ -1,14 +1,14 @@
 # shellcheck shell=bash
 # lockstepctl repeats a login that ends with a deadlock error, but not for ever.
 . "$(dirname "$0")/lib.sh"
-. "$(dirname "$0")/ctl.sh"
+. "$(dirname "$0")/lib/ctl.sh"
 test_begin
 must cluster_start 1
 
 # status_after COUNT: lockstepctl status, through a relay that fails so many statements.
 status_after() {
     local relay rc
-    python3 deadlock_relay.py "$LS_WORK/relay$1" "$(node_dir 1)/sock" "$1" &
+    python3 commands/deadlock_relay.py "$LS_WORK/relay$1" "$(node_dir 1)/sock" "$1" &
     relay=$!
     wait_until 30 test -S "$LS_WORK/relay$1" &&
         "$(ctl_program)" --no-defaults --user=app --skip-ssl status --node "$LS_WORK/relay$1"

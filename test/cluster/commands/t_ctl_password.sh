@@ -2,7 +2,7 @@
 # Where lockstepctl and lockstep-health send a password, and which requests to verify a server they honour. The account
 # `clear` asks for mysql_clear_password, so a login as it succeeds exactly if the password itself was sent.
 . "$(dirname "$0")/lib.sh"
-. "$(dirname "$0")/ctl.sh"
+. "$(dirname "$0")/lib/ctl.sh"
 test_begin
 must spaces_make 2
 # The client of 11.8 refuses a server without TLS, even on its socket.

@@ -2,7 +2,7 @@
 # lockstepctl position and recover on stopped nodes, and status while a server waits for quorum.
 NODE_OPTIONS="evs.suspect_timeout=PT60S;cluster.managed=no" # no commit may sync InnoDB
 . "$(dirname "$0")/lib.sh"
-. "$(dirname "$0")/ctl.sh"
+. "$(dirname "$0")/lib/ctl.sh"
 test_begin
 # node1 keeps its log as usual, node2 encrypts it, and node3 has it on another path.
 must cluster_prepare 3

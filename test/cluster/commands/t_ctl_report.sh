@@ -2,7 +2,7 @@
 # rows. They are planted in settings, logs, conflicts and running statements.
 # shellcheck source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
-. "$(dirname "$0")/ctl.sh"
+. "$(dirname "$0")/lib/ctl.sh"
 test_begin
 MARKERS='marker|6d61726b6572|7654321'
 must with_plugin

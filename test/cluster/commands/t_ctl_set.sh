@@ -1,8 +1,8 @@
 # lockstepctl set --temporary takes one syntax on every MariaDB series, and changes nothing if an option is invalid.
 # shellcheck shell=bash source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
-# shellcheck source=test/cluster/ctl.sh
-. "$(dirname "$0")/ctl.sh"
+# shellcheck source=test/cluster/lib/ctl.sh
+. "$(dirname "$0")/lib/ctl.sh"
 test_begin
 NODE_CNF=loose-plugin-wsrep-provider=ON # the default of MariaDB 11
 must cluster_start 2

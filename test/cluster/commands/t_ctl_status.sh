@@ -2,7 +2,7 @@
 # lockstepctl on a running cluster: status, conflicts, upgrade-format, a rolling restart, and the loss of a majority.
 NODE_OPTIONS="cluster.format=10"
 . "$(dirname "$0")/lib.sh"
-. "$(dirname "$0")/ctl.sh"
+. "$(dirname "$0")/lib/ctl.sh"
 test_begin
 must with_plugin
 must cluster_start 3

@@ -1,8 +1,8 @@
 # shellcheck shell=bash
 # lockstepctl verify names exactly the rows and definitions that were changed on one node, for every kind of key and
 # value, and raises no alarm while all nodes write.
-# shellcheck source=test/cluster/verify.sh
-. "$(dirname "$0")/verify.sh"
+# shellcheck source=test/cluster/lib/verify.sh
+. "$(dirname "$0")/lib/verify.sh"
 other_engines keep
 test_begin
 must cluster_start 3

@@ -1,8 +1,8 @@
 # shellcheck shell=bash
 # lockstepctl verify during DDL, without privileges, with a node that hangs, and when it is frozen itself in the middle of
 # its pause. It also passes with Galera as the PROVIDER.
-# shellcheck source=test/cluster/verify.sh
-. "$(dirname "$0")/verify.sh"
+# shellcheck source=test/cluster/lib/verify.sh
+. "$(dirname "$0")/lib/verify.sh"
 test_begin
 must cluster_start 3
 must busy_tables

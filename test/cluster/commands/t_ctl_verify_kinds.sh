@@ -1,8 +1,8 @@
 # shellcheck shell=bash
 # lockstepctl verify where the server makes it hard: grants and trial tables that differ by design, keys whose index and
 # conditions sort differently, and definitions that information_schema and SHOW CREATE TABLE show only in part.
-# shellcheck source=test/cluster/verify.sh
-. "$(dirname "$0")/verify.sh"
+# shellcheck source=test/cluster/lib/verify.sh
+. "$(dirname "$0")/lib/verify.sh"
 test_begin
 must cluster_start 2
 

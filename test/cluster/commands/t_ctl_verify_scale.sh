@@ -1,7 +1,7 @@
 # The work of lockstepctl verify grows in proportion to the tables, triggers, routines and events: by the server's counts
 # of statements, rows read and files opened.
-# shellcheck shell=bash source=test/cluster/verify.sh
-. "$(dirname "$0")/verify.sh"
+# shellcheck shell=bash source=test/cluster/lib/verify.sh
+. "$(dirname "$0")/lib/verify.sh"
 
 # fill DB COUNT: a third of the triggers have a '?', for which each is read by itself.
 fill() {

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # A replication filter in the option file would refuse the node's next start. doctor names it, and after its fix the node starts.
-# shellcheck source=test/cluster/doctor.sh
-. "$(dirname "$0")/doctor.sh"
+# shellcheck source=test/cluster/lib/doctor.sh
+. "$(dirname "$0")/lib/doctor.sh"
 test_begin
 must with_plugin
 must cluster_start 2

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # Follows doctor's fixes for tables with a DATA DIRECTORY that an SST cannot copy.
-# shellcheck source=test/cluster/doctor.sh
-. "$(dirname "$0")/doctor.sh"
+# shellcheck source=test/cluster/lib/doctor.sh
+. "$(dirname "$0")/lib/doctor.sh"
 SST=rsync
 other_engines keep
 test_begin

@@ -1,7 +1,7 @@
 # shellcheck shell=bash disable=SC2016 # backticks are in the findings
 # Follows doctor's fixes for what a schema brings along from a single server: sequences, events, partitions and encrypted tables.
-# shellcheck source=test/cluster/doctor.sh
-. "$(dirname "$0")/doctor.sh"
+# shellcheck source=test/cluster/lib/doctor.sh
+. "$(dirname "$0")/lib/doctor.sh"
 for ingredient in log_key encryption; do profile_without $ingredient "the test sets it up by doctor's advice"; done
 without_switch
 test_begin

@@ -1,7 +1,7 @@
 # shellcheck shell=bash disable=SC2016 # backticks are in the fixes
 # Follows doctor's fixes for TLS and encryption: each finding goes, an SST works, and the nodes are equal afterwards.
-# shellcheck source=test/cluster/doctor.sh
-. "$(dirname "$0")/doctor.sh"
+# shellcheck source=test/cluster/lib/doctor.sh
+. "$(dirname "$0")/lib/doctor.sh"
 for ingredient in tls log_key encryption; do profile_without $ingredient "the test sets it up by doctor's advice"; done
 test_begin
 node_options log.encrypt=no

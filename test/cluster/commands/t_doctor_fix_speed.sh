@@ -1,7 +1,7 @@
 # shellcheck shell=bash disable=SC2016 # backticks are in the fixes
 # Follows doctor's fixes for what it measures: each finding goes, and the nodes are equal afterwards.
-# shellcheck source=test/cluster/doctor.sh
-. "$(dirname "$0")/doctor.sh"
+# shellcheck source=test/cluster/lib/doctor.sh
+. "$(dirname "$0")/lib/doctor.sh"
 profile_without slow_syncs "the test slows one disk itself"
 test_begin
 must spaces_make 2

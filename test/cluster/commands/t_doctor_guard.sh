@@ -1,7 +1,7 @@
 # shellcheck shell=bash disable=SC2016 # awk
 # Every check of lockstepctl doctor is in the manual, and has a test that follows its fix.
-# shellcheck source=test/cluster/doctor.sh
-. "$(dirname "$0")/doctor.sh"
+# shellcheck source=test/cluster/lib/doctor.sh
+. "$(dirname "$0")/lib/doctor.sh"
 test_begin
 expect "an unknown check is refused" exits_with 2 "$(ctl_program)" --no-defaults doctor --ignore quorom
 read -ra checks < <(sed -n 's/,//g; s/.*The checks are: //p' "$LS_WORK/ctl.err")

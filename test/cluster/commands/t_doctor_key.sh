@@ -1,7 +1,7 @@
 # shellcheck shell=bash disable=SC2016 # backticks are SQL
 # The statements that doctor gives for a table without a key number its rows alike, although each node has them in another order.
-# shellcheck source=test/cluster/doctor.sh
-. "$(dirname "$0")/doctor.sh"
+# shellcheck source=test/cluster/lib/doctor.sh
+. "$(dirname "$0")/lib/doctor.sh"
 without_switch
 test_begin
 export TZ=CET-1CEST,M3.5.0,M10.5.0/3

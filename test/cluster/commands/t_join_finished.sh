@@ -1,7 +1,7 @@
 # join returns when Debian's start script has ended, which upgrades nothing, so accounts can be created at once.
 # A node that starts with clustercheck's file shows Synced, and one that lockstepctl has drained does not.
-# shellcheck source=test/cluster/machines.sh
-. "$(dirname "$0")/machines.sh"
+# shellcheck source=test/cluster/lib/machines.sh
+. "$(dirname "$0")/lib/machines.sh"
 test_begin
 [ -x /etc/mysql/debian-start ] || test_skip "it needs Debian's start script"
 must hosts_make 2

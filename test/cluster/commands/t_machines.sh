@@ -1,6 +1,6 @@
 # Two hosts of one name that join at once, a clone of a member's disk, and nodes that get new addresses.
-# shellcheck source=test/cluster/machines.sh
-. "$(dirname "$0")/machines.sh"
+# shellcheck source=test/cluster/lib/machines.sh
+. "$(dirname "$0")/lib/machines.sh"
 test_begin
 must hosts_make 4
 must server_up 1

@@ -2,7 +2,7 @@
 # migrate check lists in one run all that a single server or its dump needs, and its advice works.
 # shellcheck source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
-. "$(dirname "$0")/ctl.sh"
+. "$(dirname "$0")/lib/ctl.sh"
 test_begin
 need zstd
 must node_prepare 1

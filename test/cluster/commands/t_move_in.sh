@@ -3,9 +3,9 @@
 # db1 is the old server, db2 and db3 are the new cluster.
 # shellcheck source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
-. "$(dirname "$0")/ctl.sh"
-. "$(dirname "$0")/hosts.sh"
-. "$(dirname "$0")/setup.sh"
+. "$(dirname "$0")/lib/ctl.sh"
+. "$(dirname "$0")/lib/hosts.sh"
+. "$(dirname "$0")/lib/setup.sh"
 test_begin
 PAGE=$LS_ROOT/docs/operating/move-in.md
 commands() { sed -nE 's/^ {4,}((lockstepctl|mariadb|zcat)\b)/\1/p' "$PAGE" | sort -u; }

@@ -1,8 +1,8 @@
 # Planned work behind HAProxy with the example's file: a switchover moves the writer, which stays there, and `restart`,
 # started on all nodes at once, takes turns. No client gets an error, and no two nodes are the writer.
 . "$(dirname "$0")/lib.sh"
-. "$(dirname "$0")/ctl.sh"
-. "$(dirname "$0")/planned.sh"
+. "$(dirname "$0")/lib/ctl.sh"
+. "$(dirname "$0")/lib/planned.sh"
 LS_OWN_PORTS=yes
 LS_NET=10.0.0
 test_begin

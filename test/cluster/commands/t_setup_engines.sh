@@ -2,9 +2,9 @@
 # Beside tables outside InnoDB, init goes on only after a choice: by --other-engines, or by an answer on a terminal.
 # shellcheck source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
-. "$(dirname "$0")/ctl.sh"
-. "$(dirname "$0")/hosts.sh"
-. "$(dirname "$0")/setup.sh"
+. "$(dirname "$0")/lib/ctl.sh"
+. "$(dirname "$0")/lib/hosts.sh"
+. "$(dirname "$0")/lib/setup.sh"
 test_begin
 must hosts_make 3
 for i in 1 2 3; do

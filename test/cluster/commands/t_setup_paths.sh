@@ -1,12 +1,12 @@
 # init and join on a server that has another data directory built in, and its socket elsewhere, as Debian's newer packages have.
 # shellcheck shell=bash source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
-# shellcheck source=test/cluster/ctl.sh
-. "$(dirname "$0")/ctl.sh"
-# shellcheck source=test/cluster/hosts.sh
-. "$(dirname "$0")/hosts.sh"
-# shellcheck source=test/cluster/setup.sh
-. "$(dirname "$0")/setup.sh"
+# shellcheck source=test/cluster/lib/ctl.sh
+. "$(dirname "$0")/lib/ctl.sh"
+# shellcheck source=test/cluster/lib/hosts.sh
+. "$(dirname "$0")/lib/hosts.sh"
+# shellcheck source=test/cluster/lib/setup.sh
+. "$(dirname "$0")/lib/setup.sh"
 test_begin
 must hosts_make 2
 for i in 1 2; do

@@ -2,9 +2,9 @@
 # shellcheck source=test/cluster/lib.sh
 # shellcheck disable=SC2016 # for eval
 . "$(dirname "$0")/lib.sh"
-. "$(dirname "$0")/ctl.sh"
-. "$(dirname "$0")/hosts.sh"
-. "$(dirname "$0")/setup.sh"
+. "$(dirname "$0")/lib/ctl.sh"
+. "$(dirname "$0")/lib/hosts.sh"
+. "$(dirname "$0")/lib/setup.sh"
 test_begin
 must hosts_make 3
 must server_up 1

@@ -3,9 +3,9 @@
 # The newer hosts are the root of scripts/test-debian13, with its build in LS_DEBIAN13_BUILD.
 # shellcheck source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
-. "$(dirname "$0")/ctl.sh"
-. "$(dirname "$0")/hosts.sh"
-. "$(dirname "$0")/setup.sh"
+. "$(dirname "$0")/lib/ctl.sh"
+. "$(dirname "$0")/lib/hosts.sh"
+. "$(dirname "$0")/lib/setup.sh"
 root=${LS_DEBIAN13_ROOT:-/var/tmp/lockstep-trixie}
 built=${LS_DEBIAN13_BUILD:-$root/lockstep/build}
 test_begin
@@ -15,7 +15,7 @@ need openssl
 # shellcheck disable=SC2034 # for hosts_make
 HOST_ROOT=([2]=$root [3]=$root) HOST_BUILD=([2]=$built [3]=$built)
 must hosts_make 4
-must gcc -shared -fPIC -o "$LS_WORK/db3/home/kill_at.so" "$LS_ROOT/test/cluster/kill_at.c"
+must gcc -shared -fPIC -o "$LS_WORK/db3/home/kill_at.so" "$LS_ROOT/test/cluster/shims/kill_at.c"
 key="1;$(openssl rand -hex 32)"
 for i in 1 2 3 4; do
     must on $i sh -c "echo '$key' >/etc/mysql/keys.txt; cat >/etc/mysql/mariadb.conf.d/55-own.cnf" <<'CNF'

@@ -1,8 +1,8 @@
 # `lockstepctl standalone` gives a server with every acknowledged commit and safe settings: from a running cluster, after a
 # crash of all nodes on one that is behind, and from the node's own log. Without quorum it refuses.
 . "$(dirname "$0")/lib.sh"
-. "$(dirname "$0")/ctl.sh"
-. "$(dirname "$0")/planned.sh"
+. "$(dirname "$0")/lib/ctl.sh"
+. "$(dirname "$0")/lib/planned.sh"
 NODE_CNF="log-bin=binlog
 log-slave-updates
 loose-lockstep-health-timeout=2"

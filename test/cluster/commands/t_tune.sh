@@ -1,8 +1,8 @@
 # `migrate check` and `doctor` say what a commit and a causal read cost, and `migrate switch --tune` makes that true: the
 # servers' own syncs are counted. Each sync of lockstepctl takes 20 ms more here, as on a slow disk.
-# shellcheck shell=bash source=test/cluster/doctor.sh
-. "$(dirname "$0")/doctor.sh"
-. "$(dirname "$0")/migrate.sh"
+# shellcheck shell=bash source=test/cluster/lib/doctor.sh
+. "$(dirname "$0")/lib/doctor.sh"
+. "$(dirname "$0")/lib/migrate.sh"
 test_begin
 NODE_CNF=$'log-bin=bin\nlog-slave-updates\ninnodb-flush-log-at-trx-commit=1'
 must with_plugin

@@ -1,14 +1,14 @@
 # shellcheck shell=bash
 # An OK is true however the client sends its SQL. A rollback ends its query, the server repeats only a statement that has left no trace,
 # and a replayed commit does not answer for the rest of its statement. COST=yes prints how often ordinary writes get error 1213.
-# shellcheck source=test/cluster/transparent.sh
-. "$(dirname "$0")/transparent.sh"
+# shellcheck source=test/cluster/lib/transparent.sh
+. "$(dirname "$0")/lib/transparent.sh"
 without_switch
 other_engines keep
 test_begin
 must with_plugin
 must cluster_start 2
-answers_of() { "$LS_ROOT/test/cluster/answers.py" "$1" "$(node_dir 1)/sock" "$(node_dir 2)/sock"; }
+answers_of() { "$LS_ROOT/test/cluster/commits/answers.py" "$1" "$(node_dir 1)/sock" "$(node_dir 2)/sock"; }
 
 if [ -n "${COST:-}" ]; then
     expect "ordinary writes get no other error" answers_of rates

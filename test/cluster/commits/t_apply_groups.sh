@@ -1,6 +1,6 @@
 # Appliers take a backlog of small write-sets in groups, with the same rows and GTIDs as singly, and readers see only prefixes of the log.
-# shellcheck shell=bash source=test/cluster/groups.sh
-. "$(dirname "$0")/groups.sh"
+# shellcheck shell=bash source=test/cluster/lib/groups.sh
+. "$(dirname "$0")/lib/groups.sh"
 needs_groups
 test_begin
 must groups_cluster

@@ -1,7 +1,7 @@
 # Whatever needs single write-sets turns groups off, and they come back without it. A loser names the member of a group that has aborted it,
 # surplus appliers exit, and an IST after a crash forms groups.
-# shellcheck shell=bash source=test/cluster/groups.sh
-. "$(dirname "$0")/groups.sh"
+# shellcheck shell=bash source=test/cluster/lib/groups.sh
+. "$(dirname "$0")/lib/groups.sh"
 needs_groups
 test_begin
 must groups_cluster

@@ -1,7 +1,7 @@
 # commit.early: a transaction is visible on its node while the logs sync, and its client waits. If a power cut then takes it from
 # the cluster, no client has had an OK, and that node becomes equal to the others by itself.
 . "$(dirname "$0")/lib.sh"
-. "$(dirname "$0")/early.sh"
+. "$(dirname "$0")/lib/early.sh"
 profile_without binlog "nothing is visible early with it"
 NODE_CNF="innodb-flush-log-at-trx-commit=1"
 test_begin

@@ -1,7 +1,7 @@
 # What clients see of early commits, in a thread pool of one. The OK waits for the logs, a causal reader sees no early row,
 # and the loss of quorum closes the connection, also after a replay.
 . "$(dirname "$0")/lib.sh"
-. "$(dirname "$0")/early.sh"
+. "$(dirname "$0")/lib/early.sh"
 . "$(dirname "$0")/../../scripts/lib/session.sh"
 profile_without binlog "nothing is visible early with it"
 NODE_CNF=$'thread-handling=pool-of-threads\nthread-pool-size=1'

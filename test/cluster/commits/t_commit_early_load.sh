@@ -1,7 +1,7 @@
 # Power cuts under early commits, at once and one after another, lose no acknowledged row. It counts the origin's SSTs in
 # EARLY_CUTS rounds.
 . "$(dirname "$0")/lib.sh"
-. "$(dirname "$0")/early.sh"
+. "$(dirname "$0")/lib/early.sh"
 profile_without binlog "nothing is visible early with it"
 NODE_CNF="innodb-flush-log-at-trx-commit=1"
 test_begin

@@ -1,6 +1,6 @@
 # A node that has lost quorum with an early commit open refuses later writes with error 1047, and keeps their connections.
 . "$(dirname "$0")/lib.sh"
-. "$(dirname "$0")/early.sh"
+. "$(dirname "$0")/lib/early.sh"
 profile_without binlog "nothing is visible early with it"
 test_begin
 must early_prepare

@@ -1,8 +1,8 @@
 # `conflicts` explains the deadlocks within one node, with accounts and statements, and without literals. The hottest table has
 # its name, however many came before.
-# shellcheck source=test/cluster/rows.sh
-. "$(dirname "$0")/rows.sh"
-. "$(dirname "$0")/ctl.sh"
+# shellcheck source=test/cluster/lib/rows.sh
+. "$(dirname "$0")/lib/rows.sh"
+. "$(dirname "$0")/lib/ctl.sh"
 test_begin
 must with_plugin
 must cluster_prepare 2

@@ -1,8 +1,8 @@
 # shellcheck shell=bash
 # BF aborts and certification failures can be read on the loser's node: table, index, key, and who won. Keys need a
 # privilege, and stay out of SHOW STATUS and the health port. Then the events, and DDL that holds the cluster.
-# shellcheck source=test/cluster/rows.sh
-. "$(dirname "$0")/rows.sh"
+# shellcheck source=test/cluster/lib/rows.sh
+. "$(dirname "$0")/lib/rows.sh"
 test_begin
 must with_plugin
 must cluster_prepare 2

@@ -6,7 +6,7 @@ other_engines keep
 test_begin
 must with_plugin
 must cluster_start 2
-holds() { timeout 200 "$LS_ROOT/test/cluster/foreign_keys.py" "$1" "$(node_dir 1)/sock" "$(node_dir 2)/sock"; }
+holds() { timeout 200 "$LS_ROOT/test/cluster/commits/foreign_keys.py" "$1" "$(node_dir 1)/sock" "$(node_dir 2)/sock"; }
 expect "foreign keys with the same ID are told apart" holds equal_ids
 expect "a parent with an accent conflicts only with its own children" holds accents
 expect "DDL and GRANT cause no full reading" holds no_full_reading

@@ -4,7 +4,7 @@
 . "$(dirname "$0")/lib.sh"
 test_begin
 must cluster_start 2
-pairs() { "$LS_ROOT/test/cluster/key_pairs.py" "$(node_dir 1)/sock" "$(node_dir 2)/sock" "$@"; }
+pairs() { "$LS_ROOT/test/cluster/commits/key_pairs.py" "$(node_dir 1)/sock" "$(node_dir 2)/sock" "$@"; }
 
 expect "ranges of integers do not conflict" pairs ranges
 expect "types, composite keys, prefixes and partitions" pairs shapes

@@ -6,7 +6,7 @@ must cluster_start 2
 echo "{ global: ls_weighted_text_may_be_cut; local: *; };" >"$LS_WORK/exported"
 must gcc -shared -fPIC -O1 -D_GNU_SOURCE -I "$LS_ROOT" -o "$LS_WORK/weights.so" -Wl,--gc-sections,--version-script="$LS_WORK/exported" -ffunction-sections \
     "$LS_ROOT"/certification/traits/{weighted_text,collation,index_definition}.c "$LS_ROOT"/wsrep/base/text.c
-expect "no character has more weights than its bound" "$LS_ROOT/test/cluster/weight_bounds.py" "$(node_dir 1)/sock" "$LS_WORK/weights.so"
+expect "no character has more weights than its bound" "$LS_ROOT/test/cluster/commits/weight_bounds.py" "$(node_dir 1)/sock" "$LS_WORK/weights.so"
 
 must sql 1 "CREATE DATABASE t; USE t; CREATE TABLE other (id SERIAL);
     CREATE TABLE item (id INT PRIMARY KEY, name VARCHAR(40) COLLATE utf8mb4_uca1400_ai_ci UNIQUE, note TEXT COLLATE utf8mb4_unicode_ci);

@@ -4,7 +4,7 @@
 test_begin
 must cluster_start 2
 expect "a child conflicts with the deletion of its parent, and with no other" \
-    timeout 120 "$LS_ROOT/test/cluster/key_pairs.py" "$(node_dir 1)/sock" "$(node_dir 2)/sock" secondary
+    timeout 120 "$LS_ROOT/test/cluster/commits/key_pairs.py" "$(node_dir 1)/sock" "$(node_dir 2)/sock" secondary
 
 must sql 1 "CREATE DATABASE t; CREATE TABLE t.p (id INT PRIMARY KEY, n INT, code INT, KEY (n)); ALTER TABLE t.p ADD UNIQUE (code);
     CREATE TABLE t.c (id INT PRIMARY KEY, code INT REFERENCES t.p (code))"

@@ -1,13 +1,13 @@
 # Equal keys conflict at each step of an upgrade from MariaDB 10.11 to 11.8, whose release 11.8.10 makes some keys differently.
-# shellcheck shell=bash source=test/cluster/streams.sh
-. "$(dirname "$0")/streams.sh"
-# shellcheck source=test/cluster/newer_series.sh
-. "$(dirname "$0")/newer_series.sh"
+# shellcheck shell=bash source=test/cluster/lib/streams.sh
+. "$(dirname "$0")/lib/streams.sh"
+# shellcheck source=test/cluster/lib/newer_series.sh
+. "$(dirname "$0")/lib/newer_series.sh"
 profile_without slow_syncs "the newer server runs on its own C library"
 test_begin
 newer_prepare
 must cluster_start 2
-pairs() { "$LS_ROOT/test/cluster/key_pairs.py" "$(node_dir 1)/sock" "$(node_dir 2)/sock" "$@"; }
+pairs() { "$LS_ROOT/test/cluster/commits/key_pairs.py" "$(node_dir 1)/sock" "$(node_dir 2)/sock" "$@"; }
 upgrade() { node_stop "$1" && PATH=$LS_WORK/newer:$PATH node_start "$1"; }
 must sql 1 "CREATE DATABASE t; CREATE TABLE t.a (k INET4 PRIMARY KEY); CREATE TABLE t.gate (id SERIAL)"
 

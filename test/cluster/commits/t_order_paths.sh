@@ -3,4 +3,4 @@
 . "$(dirname "$0")/lib.sh"
 test_begin
 must cluster_start 2
-expect "each write takes its path" timeout 120 "$LS_ROOT/test/cluster/order_paths.py" "$(node_dir 1)/sock" "$(node_dir 2)/sock"
+expect "each write takes its path" timeout 120 "$LS_ROOT/test/cluster/commits/order_paths.py" "$(node_dir 1)/sock" "$(node_dir 2)/sock"

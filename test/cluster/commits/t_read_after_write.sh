@@ -13,5 +13,5 @@ must keys_table 1 t.k
 must sql 1 "INSERT INTO t.k VALUES ('first')"
 must tables_equal "1 2 3" t.k
 
-read -r missing ms < <("$LS_ROOT/test/cluster/read_after_write.py" 600 "$LS_WORK"/n[123]/sock)
+read -r missing ms < <("$LS_ROOT/test/cluster/commits/read_after_write.py" 600 "$LS_WORK"/n[123]/sock)
 expect "at most 3 % of 600 rows are missing: $missing, at $ms ms for an insert" test "$missing" -le 18

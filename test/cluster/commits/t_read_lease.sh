@@ -16,7 +16,7 @@ must sql 1 "CREATE DATABASE t; CREATE TABLE t.r (id INT PRIMARY KEY, v INT);
 pairs() {
     local i sockets=()
     for i; do sockets+=("$(node_dir "$i")/sock"); done
-    "$(dirname "$0")/read_pairs.py" 150 "${sockets[@]}"
+    "$(dirname "$0")/commits/read_pairs.py" 150 "${sockets[@]}"
 }
 lease_is() { [ "$(status "$1" lockstep_read_lease)" = "$2" ]; }
 reads_with_lease() { sql "$1" "SET wsrep_sync_wait=1; SELECT v FROM t.r" >/dev/null && lease_is "$1" ON; }

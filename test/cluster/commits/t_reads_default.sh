@@ -20,7 +20,7 @@ must client 1 --delimiter=// t -e "CREATE VIEW sys.of_user AS SELECT v FROM t.r/
     CREATE PROCEDURE branch() BEGIN SET @v = 0; WHILE @v < (SELECT v FROM r) DO SET @v = @v + 1; END WHILE; END"
 must tables_equal "1 2" t.r
 expect_silent "reads wait where they must, and nowhere else" \
-    timeout 200 python3 "$LS_ROOT/test/cluster/causal_reads.py" "$(node_dir 1)/sock" "$(node_dir 2)/sock"
+    timeout 200 python3 "$LS_ROOT/test/cluster/commits/causal_reads.py" "$(node_dir 1)/sock" "$(node_dir 2)/sock"
 
 later_times() {
     client 1 --delimiter=// --skip-column-names t -e "SET @a = NOW(6); DO SLEEP(0.01); SET @b = NOW(6); DO SLEEP(0.01);

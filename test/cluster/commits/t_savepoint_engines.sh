@@ -3,7 +3,7 @@
 # shellcheck shell=bash source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
 [ "${PATCHES:-}" != no ] || test_skip "a node without patches has log_bin, and so no tc.log"
-. "$(dirname "$0")/binlog.sh"
+. "$(dirname "$0")/lib/binlog.sh"
 profile_without binlog "it takes the place of tc.log"
 other_engines keep
 test_begin

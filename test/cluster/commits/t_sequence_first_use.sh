@@ -1,6 +1,6 @@
 # An autocommit write that is the first to open a sequence reaches the other node, although it does not write the sequence's row.
-# shellcheck shell=bash source=test/cluster/transparent.sh
-. "$(dirname "$0")/transparent.sh"
+# shellcheck shell=bash source=test/cluster/lib/transparent.sh
+. "$(dirname "$0")/lib/transparent.sh"
 without_switch
 needs_patches "way to commit such a write; it refuses it, as the test unpatched shows"
 test_begin

@@ -2,8 +2,8 @@
 # before that sync. InnoDB's sync stays wherever the logs cannot stand in for it.
 # shellcheck shell=bash source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
-# shellcheck source=test/cluster/early.sh
-. "$(dirname "$0")/early.sh"
+# shellcheck source=test/cluster/lib/early.sh
+. "$(dirname "$0")/lib/early.sh"
 NODE_CNF="innodb-flush-log-at-trx-commit=1
 ${MORE_CNF:-}"
 needs_patches "single sync"

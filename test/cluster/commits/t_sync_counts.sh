@@ -3,8 +3,8 @@
 # shellcheck shell=bash source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
 [ "${PATCHES:-}" != no ] || test_skip "a node without patches always keeps InnoDB's sync"
-# shellcheck source=test/cluster/early.sh
-. "$(dirname "$0")/early.sh"
+# shellcheck source=test/cluster/lib/early.sh
+. "$(dirname "$0")/lib/early.sh"
 profile_without binlog "the test adds it"
 profile_without schema "its event writes meanwhile"
 test_begin

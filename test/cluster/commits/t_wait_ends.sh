@@ -8,7 +8,7 @@ must sql 1 "CREATE DATABASE w; USE w; CREATE TABLE t (id INT PRIMARY KEY, v INT)
     CREATE TABLE held (id INT PRIMARY KEY); CREATE TABLE held2 LIKE held;
     CREATE USER other@localhost; GRANT SELECT ON w.* TO other@localhost"
 ! has_patches || must sql 1 "USE w; CREATE SEQUENCE s1; CREATE SEQUENCE s2; CREATE SEQUENCE s3"
-cases() { timeout 100 "$LS_ROOT/test/cluster/wait_ends.py" "$1" "$(node_dir 1)/sock" "$(node_dir 2)/sock" "$(node_pid 1)"; }
+cases() { timeout 100 "$LS_ROOT/test/cluster/commits/wait_ends.py" "$1" "$(node_dir 1)/sock" "$(node_dir 2)/sock" "$(node_pid 1)"; }
 
 expect "only the workers of a paused session read the paused state" cases workers
 ! has_patches || expect "and those of a session with LOCK TABLES only its tables" cases exports

@@ -6,5 +6,5 @@ test_begin
 must cluster_start 2
 must sql 1 "CREATE DATABASE w; CREATE TABLE w.t (id INT PRIMARY KEY, v INT); INSERT INTO w.t VALUES (2, 0); CREATE TABLE w.held LIKE w.t"
 
-expect "each wait ends" timeout 100 "$LS_ROOT/test/cluster/wait_ends.py" flow "$(node_dir 1)/sock" "$(node_dir 2)/sock"
+expect "each wait ends" timeout 100 "$LS_ROOT/test/cluster/commits/wait_ends.py" flow "$(node_dir 1)/sock" "$(node_dir 2)/sock"
 expect "the nodes are equal" tables_equal "1 2" w.t w.held

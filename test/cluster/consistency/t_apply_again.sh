@@ -2,7 +2,7 @@
 # Appliers that lack space start no vote. Their nodes are stalled, name the cause, and go on when it is gone, also after a restart.
 # shellcheck source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
-. "$(dirname "$0")/apply_again.sh"
+. "$(dirname "$0")/lib/apply_again.sh"
 test_begin
 must cluster_start_with_tmpdirs
 must sql 1 "CREATE DATABASE t; USE t; CREATE TABLE b (id INT PRIMARY KEY, b LONGBLOB); CREATE TABLE k (id INT PRIMARY KEY)"

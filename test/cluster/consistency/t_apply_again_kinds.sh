@@ -3,7 +3,7 @@
 # replay. An error of the data still goes to the vote afterwards.
 # shellcheck source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
-. "$(dirname "$0")/apply_again.sh"
+. "$(dirname "$0")/lib/apply_again.sh"
 other_engines keep
 test_begin
 must cluster_start_with_tmpdirs

@@ -1,7 +1,7 @@
 # The manual's steps for nodes that are stalled by a cause which stays: each takes an SST from the origin, and no commit is lost.
 # shellcheck shell=bash source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
-. "$(dirname "$0")/apply_again.sh"
+. "$(dirname "$0")/lib/apply_again.sh"
 test_begin
 must cluster_start_with_tmpdirs
 must sql 1 "CREATE DATABASE t; CREATE TABLE t.b (id INT PRIMARY KEY, b LONGBLOB)"

@@ -1,7 +1,7 @@
 # A group with a member that fails is taken back and applied singly. The vote is on that member's seqno, and a node that has grouped votes like
 # one that has not.
-# shellcheck shell=bash source=test/cluster/groups.sh
-. "$(dirname "$0")/groups.sh"
+# shellcheck shell=bash source=test/cluster/lib/groups.sh
+. "$(dirname "$0")/lib/groups.sh"
 needs_groups
 test_begin
 must groups_cluster

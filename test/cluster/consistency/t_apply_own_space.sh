@@ -2,7 +2,7 @@
 # A node's tmpdir holds one large transaction, but not two. No later commit keeps the space from an earlier one.
 # shellcheck source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
-. "$(dirname "$0")/apply_again.sh"
+. "$(dirname "$0")/lib/apply_again.sh"
 test_begin
 must cluster_start_with_tmpdirs
 must sql 1 "CREATE DATABASE t; USE t; CREATE TABLE first (id INT PRIMARY KEY, b LONGBLOB); CREATE TABLE second LIKE first"

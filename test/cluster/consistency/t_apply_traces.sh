@@ -2,7 +2,7 @@
 # A write-set is applied again only if its first attempt has left nothing that the second could get wrong.
 # shellcheck source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
-. "$(dirname "$0")/apply_again.sh"
+. "$(dirname "$0")/lib/apply_again.sh"
 other_engines keep
 test_begin
 [ "${PATCHES:-}" != no ] || test_skip "a node without patches waits for the space before its first attempt"

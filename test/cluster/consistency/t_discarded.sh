@@ -1,7 +1,7 @@
 # A vote discards a commit that its client saw succeed: every node saves it and reports it, also after an SST, until the operator
 # has put it back and dismissed it. A write-set that fails on its origin too is an ordinary conflict, and raises nothing.
 . "$(dirname "$0")/lib.sh"
-. "$(dirname "$0")/discarded.sh"
+. "$(dirname "$0")/lib/discarded.sh"
 THREADS=1
 test_begin
 must with_plugin

@@ -1,7 +1,7 @@
 # Discarded commits of each kind: behind another one, streamed, DDL, of an origin that has crashed. They outlast restarts and an SST by
 # mariabackup, a file that cannot be written is written later, and a node that was away learns of them and of their dismissal.
 . "$(dirname "$0")/lib.sh"
-. "$(dirname "$0")/discarded.sh"
+. "$(dirname "$0")/lib/discarded.sh"
 SST=mariabackup
 test_begin
 must with_plugin

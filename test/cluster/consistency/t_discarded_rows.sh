@@ -2,7 +2,7 @@
 # lockstepctl discarded put-back repeats each kind of row change, and refuses the whole commit if one of its rows has changed since.
 # shellcheck source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
-. "$(dirname "$0")/discarded.sh"
+. "$(dirname "$0")/lib/discarded.sh"
 test_begin
 must with_plugin
 must cluster_start 3

@@ -1,8 +1,8 @@
 # The cases of "Where nodes can diverge" in docs/guarantees.md, and the rarer ones of docs/reference/server-faults.md, end as
 # the pages say: a vote discards the second transaction, or the scrub reports the difference without anyone asking.
 # The advice beside a case avoids it.
-# shellcheck shell=bash source=test/cluster/scrub.sh
-. "$(dirname "$0")/scrub.sh"
+# shellcheck shell=bash source=test/cluster/lib/scrub.sh
+. "$(dirname "$0")/lib/scrub.sh"
 THREADS=1 # so that one lock holds back all that a node applies
 ignoring_ddl_errors
 other_engines keep

@@ -1,7 +1,7 @@
 # A statement that fails or is rolled back leaves the same on all nodes: in an import without checks, and in CREATE TABLE ... SELECT
 # whose function has written. Each statement of a query has its own time.
-# shellcheck shell=bash source=test/cluster/prevent.sh
-. "$(dirname "$0")/prevent.sh"
+# shellcheck shell=bash source=test/cluster/lib/prevent.sh
+. "$(dirname "$0")/lib/prevent.sh"
 [ "${PATCHES:-}" != no ] || test_skip "a node without patches does not see these statements"
 test_begin
 must cluster_start 2

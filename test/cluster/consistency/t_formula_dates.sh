@@ -1,6 +1,6 @@
 # A generated column that reads a zero or invalid date is equal on all nodes in every sql_mode, or its write is refused. Other rows pass.
-# shellcheck shell=bash source=test/cluster/prevent.sh
-. "$(dirname "$0")/prevent.sh"
+# shellcheck shell=bash source=test/cluster/lib/prevent.sh
+. "$(dirname "$0")/lib/prevent.sh"
 test_begin
 must cluster_start 2
 # Only for a table with a key USING HASH do the appliers of MariaDB 10.11 compute a stored column again.

@@ -1,7 +1,7 @@
 # A stored or indexed generated column has equal values on all nodes, whichever session has opened its table. A write under other settings is refused.
 # node3 has other values in its option file.
-# shellcheck shell=bash source=test/cluster/prevent.sh
-. "$(dirname "$0")/prevent.sh"
+# shellcheck shell=bash source=test/cluster/lib/prevent.sh
+. "$(dirname "$0")/lib/prevent.sh"
 test_begin
 must cluster_prepare 3
 must node_start 1 --wsrep-new-cluster

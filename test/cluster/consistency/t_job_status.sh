@@ -1,6 +1,6 @@
 # The status of a job, posted to one node, is shown by all: by a joiner too, and after a restart of the whole cluster.
 . "$(dirname "$0")/lib.sh"
-. "$(dirname "$0")/ctl.sh"
+. "$(dirname "$0")/lib/ctl.sh"
 
 # post NODE NAME VERSION JSON
 post() { sql "$1" "SET GLOBAL wsrep_provider_options='job.status=$2,$3,$(printf %s "$4" | od -An -v -tx1 | tr -d ' \n')'"; }

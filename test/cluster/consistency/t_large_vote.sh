@@ -3,8 +3,8 @@
 # still ends as a small one does.
 # shellcheck source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
-# shellcheck source=test/cluster/large.sh
-. "$(dirname "$0")/large.sh"
+# shellcheck source=test/cluster/lib/large.sh
+. "$(dirname "$0")/lib/large.sh"
 test_begin
 must with_log_key
 must cluster_start 3

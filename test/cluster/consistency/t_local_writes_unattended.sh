@@ -1,7 +1,7 @@
 # No client need be there for the refusal of a write outside InnoDB: an event fails, and an asynchronous replica stops until its table is converted.
 # shellcheck shell=bash source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
-. "$(dirname "$0")/async_source.sh"
+. "$(dirname "$0")/lib/async_source.sh"
 NODE_CNF+=$'\nevent-scheduler=ON'
 other_engines refuse
 test_begin

@@ -1,7 +1,7 @@
 # Writes to the mysql schema reach nodes of the previous release and without patches, outlast a crash under LOCK TABLES, and are restored.
-# shellcheck shell=bash source=test/cluster/upgrades.sh
-. "$(dirname "$0")/upgrades.sh"
-. "$(dirname "$0")/backup.sh"
+# shellcheck shell=bash source=test/cluster/lib/upgrades.sh
+. "$(dirname "$0")/lib/upgrades.sh"
+. "$(dirname "$0")/lib/backup.sh"
 test_begin
 [ "${PATCHES:-}" != no ] || test_skip "a node without patches only applies such writes"
 UNPATCHED_NODES=3

@@ -1,7 +1,7 @@
 # lockstepctl repair gives a table the rows of one node, deletes no only copy by a vote, and leaves alone what is meant to
 # differ. Each piece of its advice is followed.
-# shellcheck shell=bash source=test/cluster/scrub.sh
-. "$(dirname "$0")/scrub.sh"
+# shellcheck shell=bash source=test/cluster/lib/scrub.sh
+. "$(dirname "$0")/lib/scrub.sh"
 # on_all QUERY: its answers on the three nodes.
 on_all() { for i in 1 2 3; do sql "$i" "SET wsrep_sync_wait=1; $1"; done | paste -sd ' '; }
 count() { on_all "SELECT COUNT(*) FROM t.$1"; }

@@ -1,7 +1,7 @@
 # Between two steps of a repair, applications may read and write, and its source may crash. Writers that always hold a row
 # do not keep it from being repaired.
-# shellcheck shell=bash source=test/cluster/scrub.sh
-. "$(dirname "$0")/scrub.sh"
+# shellcheck shell=bash source=test/cluster/lib/scrub.sh
+. "$(dirname "$0")/lib/scrub.sh"
 on_all() { for i in 1 2 3; do sql "$i" "SET wsrep_sync_wait=1; $1"; done | paste -sd ' '; }
 PAUSE='^BACKUP LOCK' # sent to each of the three nodes
 

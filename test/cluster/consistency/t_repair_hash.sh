@@ -1,6 +1,6 @@
 # repair makes a table with a unique key USING HASH equal, or refuses it before any change.
-# shellcheck shell=bash source=test/cluster/scrub.sh
-. "$(dirname "$0")/scrub.sh"
+# shellcheck shell=bash source=test/cluster/lib/scrub.sh
+. "$(dirname "$0")/lib/scrub.sh"
 test_begin
 must with_plugin
 must cluster_start 3

@@ -1,7 +1,7 @@
 # lockstepctl repair copies values of every type exactly, for every kind of key, and runs no trigger and no cascade. It
 # does not choose without a majority.
-# shellcheck shell=bash source=test/cluster/scrub.sh
-. "$(dirname "$0")/scrub.sh"
+# shellcheck shell=bash source=test/cluster/lib/scrub.sh
+. "$(dirname "$0")/lib/scrub.sh"
 sums() { for table in "${@:2}"; do table_sum "$1" "$table"; done; }
 is_sound() { [ "$(sql 3 "CHECK TABLE $1 EXTENDED" | cut -f 4 | sort -u)" = OK ]; }
 

@@ -1,10 +1,10 @@
 # Random damage to one node's rows is repaired while all nodes write those rows, and no acknowledged write is lost. A row
 # that an open transaction has changed is left to it. REPAIR_SEED=N repeats the choices.
-# shellcheck shell=bash source=test/cluster/scrub.sh
-. "$(dirname "$0")/scrub.sh"
+# shellcheck shell=bash source=test/cluster/lib/scrub.sh
+. "$(dirname "$0")/lib/scrub.sh"
 seed=${REPAIR_SEED:-$RANDOM}
 load() {
-    env -C "$LS_WORK" "$LS_ROOT/test/cluster/repair_load.py" "$seed" 5 "$LS_WORK"/n[123]/sock -- "$(ctl_program)" \
+    env -C "$LS_WORK" "$LS_ROOT/test/cluster/consistency/repair_load.py" "$seed" 5 "$LS_WORK"/n[123]/sock -- "$(ctl_program)" \
         --no-defaults --user=app --socket="$(node_dir 1)/sock" repair t.m --yes --max-pause=30s --connect-timeout=60s
 }
 

@@ -1,8 +1,8 @@
 # A restore across a repair has the repaired rows, from a backup of a wrong node or of a right one. If the log lacks them,
 # both commands say so.
-# shellcheck shell=bash source=test/cluster/scrub.sh
-. "$(dirname "$0")/scrub.sh"
-. "$(dirname "$0")/backup.sh"
+# shellcheck shell=bash source=test/cluster/lib/scrub.sh
+. "$(dirname "$0")/lib/scrub.sh"
+. "$(dirname "$0")/lib/backup.sh"
 TABLES="plain bare dated parent child"
 rows() {
     for table in $TABLES; do sql "$1" "SET wsrep_sync_wait=1; CHECKSUM TABLE t.$table EXTENDED"; done | paste -sd ' '

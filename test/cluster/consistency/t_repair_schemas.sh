@@ -1,10 +1,10 @@
 # Random damage to generated tables is repaired beside writers. All nodes then have the rows that the source had before,
 # and no reader sees a part of a repair. REPAIR_SEED=N and REPAIR_ROUNDS=N choose the schemas.
-# shellcheck shell=bash source=test/cluster/scrub.sh
-. "$(dirname "$0")/scrub.sh"
+# shellcheck shell=bash source=test/cluster/lib/scrub.sh
+. "$(dirname "$0")/lib/scrub.sh"
 seed=${REPAIR_SEED:-$RANDOM}
 load() {
-    env -C "$LS_WORK" "$LS_ROOT/test/cluster/repair_schemas.py" "$seed" "${REPAIR_ROUNDS:-8}" "$LS_WORK"/n[123]/sock -- \
+    env -C "$LS_WORK" "$LS_ROOT/test/cluster/consistency/repair_schemas.py" "$seed" "${REPAIR_ROUNDS:-8}" "$LS_WORK"/n[123]/sock -- \
         "$(ctl_program)" --no-defaults --user=app --socket="$(node_dir 1)/sock" repair --yes --max-pause=30s --connect-timeout=60s
 }
 

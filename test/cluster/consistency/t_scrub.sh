@@ -1,7 +1,7 @@
 # The scrub finds a damaged row by itself. The cluster is then not healthy, but stays in rotation, and `repair` makes it
 # equal again while all nodes write.
-# shellcheck shell=bash source=test/cluster/scrub.sh
-. "$(dirname "$0")/scrub.sh"
+# shellcheck shell=bash source=test/cluster/lib/scrub.sh
+. "$(dirname "$0")/lib/scrub.sh"
 metric_is() { health_get 2 /metrics | grep -qxE "$1"; }
 page_has() { health_get 2 /health >"$LS_WORK/ctl.out" && ctl_json "$1"; }
 

@@ -1,7 +1,7 @@
 # DDL wakes a scrub that rests, and constant DDL does not keep it from proving the nodes equal.
 . "$(dirname "$0")/lib.sh"
-. "$(dirname "$0")/ctl.sh"
-. "$(dirname "$0")/scrub.sh"
+. "$(dirname "$0")/lib/ctl.sh"
+. "$(dirname "$0")/lib/scrub.sh"
 test_begin
 must with_plugin
 must cluster_start 2

@@ -1,13 +1,13 @@
 # The statements that the manual lists as leaving the nodes different are reported by the scrub, without anyone asking.
 # The cases of docs/guarantees.md are in the test `diverge`.
-# shellcheck shell=bash source=test/cluster/scrub.sh
-. "$(dirname "$0")/scrub.sh"
+# shellcheck shell=bash source=test/cluster/lib/scrub.sh
+. "$(dirname "$0")/lib/scrub.sh"
 NODE_CNF="secure-timestamp=YES"
 profile_without schema "its DEFAULT CURRENT_TIMESTAMP column differs under secure_timestamp=YES"
 other_engines keep
 test_begin
 must with_plugin
-must gcc -shared -fPIC -o "$LS_WORK/plugins/udf.so" "$LS_ROOT/test/cluster/udf.c"
+must gcc -shared -fPIC -o "$LS_WORK/plugins/udf.so" "$LS_ROOT/test/cluster/shims/udf.c"
 must cluster_start 3
 must sql 1 "CREATE DATABASE t"
 scrub_start 2 --interval=5s --duty=50

@@ -1,7 +1,7 @@
 # One scrub runs at a time, and goes on after a kill. It takes altered tables first, compares accounts, waits for a node
 # that is missing, and forgets a difference only when it is disproved. A node that left as inconsistent is shown as that.
-# shellcheck shell=bash source=test/cluster/scrub.sh
-. "$(dirname "$0")/scrub.sh"
+# shellcheck shell=bash source=test/cluster/lib/scrub.sh
+. "$(dirname "$0")/lib/scrub.sh"
 once() { ctl_exits "$1" "${2:-1}" scrub --once --duty=100 --max-pause=30s --connect-timeout=60s "${@:3}"; }
 position=
 

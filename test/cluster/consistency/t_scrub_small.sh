@@ -1,7 +1,7 @@
 # After DDL on a small table the scrub compares it soon, also while it still reads a large one that was altered before.
 . "$(dirname "$0")/lib.sh"
-. "$(dirname "$0")/ctl.sh"
-. "$(dirname "$0")/scrub.sh"
+. "$(dirname "$0")/lib/ctl.sh"
+. "$(dirname "$0")/lib/scrub.sh"
 test_begin
 must with_plugin
 must cluster_start 2

@@ -1,7 +1,7 @@
 # The scrub gives way to an application that locks tables, and ends promptly when it is stopped. The lock of a scrub that
 # has fallen silent lapses, and the cluster is not healthy until a scrub runs again.
-# shellcheck shell=bash source=test/cluster/scrub.sh
-. "$(dirname "$0")/scrub.sh"
+# shellcheck shell=bash source=test/cluster/lib/scrub.sh
+. "$(dirname "$0")/lib/scrub.sh"
 locks_within() { sql 1 "SET lock_wait_timeout = $1; LOCK TABLES $2 WRITE; UNLOCK TABLES"; }
 keeps_locking() { for _ in $(seq 40); do locks_within 3 "$1" && sleep 0.2 || return 1; done; }
 reads_slow() { [ "$(sql 1 "SELECT COUNT(*) FROM information_schema.PROCESSLIST WHERE USER = 'app' AND INFO LIKE '%FROM \`u\`.\`slow\`%' AND TIME_MS > 500")" -gt 0 ]; }

@@ -1,11 +1,11 @@
 # Variables that Lockstep does not know break nothing: keywords, hundreds of them, and plugins that come and go. All nodes get the origin's path.
 # node2 runs without patches.
-# shellcheck shell=bash source=test/cluster/prevent.sh
-. "$(dirname "$0")/prevent.sh"
+# shellcheck shell=bash source=test/cluster/lib/prevent.sh
+. "$(dirname "$0")/lib/prevent.sh"
 test_begin
 must with_plugin
-must gcc -shared -fPIC -I/usr/include/mariadb/server -o "$LS_WORK/plugins/current.so" "$LS_ROOT/test/cluster/variables.c"
-must gcc -shared -fPIC -I/usr/include/mariadb/server -DIMITATION -o "$LS_WORK/plugins/imitation.so" "$LS_ROOT/test/cluster/variables.c"
+must gcc -shared -fPIC -I/usr/include/mariadb/server -o "$LS_WORK/plugins/current.so" "$LS_ROOT/test/cluster/consistency/variables.c"
+must gcc -shared -fPIC -I/usr/include/mariadb/server -DIMITATION -o "$LS_WORK/plugins/imitation.so" "$LS_ROOT/test/cluster/consistency/variables.c"
 must chmod -R a+rX "$LS_WORK/plugins"
 NODE_CNF=$(printf '%s\n' "$NODE_CNF" plugin-load-add=imitation plugin-load-add=current imitation-path=CURRENT_SCHEMA)
 UNPATCHED_NODES=2

@@ -2,8 +2,8 @@
 # `status` names the table until the statement that it advises has rebuilt it.
 # shellcheck shell=bash source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
-# shellcheck source=test/cluster/ctl.sh
-. "$(dirname "$0")/ctl.sh"
+# shellcheck source=test/cluster/lib/ctl.sh
+. "$(dirname "$0")/lib/ctl.sh"
 NODE_CNF="innodb-flush-log-at-trx-commit=1"
 test_begin
 must with_plugin

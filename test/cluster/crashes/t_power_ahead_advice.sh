@@ -2,10 +2,10 @@
 # with every acknowledged commit.
 # shellcheck shell=bash source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
-# shellcheck source=test/cluster/ctl.sh
-. "$(dirname "$0")/ctl.sh"
-# shellcheck source=test/cluster/early.sh
-. "$(dirname "$0")/early.sh"
+# shellcheck source=test/cluster/lib/ctl.sh
+. "$(dirname "$0")/lib/ctl.sh"
+# shellcheck source=test/cluster/lib/early.sh
+. "$(dirname "$0")/lib/early.sh"
 profile_without binlog "nothing is visible early with it"
 NODE_CNF="innodb-flush-log-at-trx-commit=1"
 NODE_OPTIONS="evs.suspect_timeout=PT30S;evs.inactive_timeout=PT60S"

@@ -1,8 +1,8 @@
 # A server and the arbitrator are a quorum. They form the cluster after a power cut, even if that server's log was the slowest.
 # shellcheck shell=bash source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
-# shellcheck source=test/cluster/early.sh
-. "$(dirname "$0")/early.sh"
+# shellcheck source=test/cluster/lib/early.sh
+. "$(dirname "$0")/lib/early.sh"
 NODE_CNF="innodb-flush-log-at-trx-commit=1"
 test_begin
 must hold_prepare

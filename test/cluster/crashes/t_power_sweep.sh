@@ -15,7 +15,7 @@ test_begin
 must mkdir "$LS_WORK/plugins"
 must cp -s /usr/lib/mysql/plugin/*.so "$LS_WORK/plugins"
 has_patches || must install -m 644 "$(installed_plugins)/lockstep_status.so" "$LS_WORK/plugins"
-must gcc -shared -fPIC -o "$LS_WORK/plugins/udf.so" udf.c
+must gcc -shared -fPIC -o "$LS_WORK/plugins/udf.so" shims/udf.c
 printf '100\t1\n101\t2\n' >"$LS_WORK/rows"
 NODE_CNF="plugin-dir=$LS_WORK/plugins
 wsrep-mode=REPLICATE_MYISAM,REPLICATE_ARIA"
@@ -27,11 +27,11 @@ must wait_until 60 test -S "$(node_dir $MODEL)/sock"
 declare -A SETUP STATEMENT
 while IFS='|' read -r name setup statement; do
     SETUP[${name% }]=$setup STATEMENT[${name% }]=${statement//@ROWS@/$LS_WORK/rows}
-done < <(grep '^[a-z]' power_sweep.cases)
+done < <(grep '^[a-z]' lib/power_sweep.cases)
 
 commands_without_case() {
     sql 1 "SHOW STATUS LIKE 'Com\\_%'" | sed 's/^Com_//; s/\t.*//' |
-        grep -vxf <(printf '%s\n' "${!STATEMENT[@]}" | cut -d . -f 1 && sed -n 's/^- //p' power_sweep.cases | tr ' ' '\n')
+        grep -vxf <(printf '%s\n' "${!STATEMENT[@]}" | cut -d . -f 1 && sed -n 's/^- //p' lib/power_sweep.cases | tr ' ' '\n')
     [ "${PIPESTATUS[0]}" = 0 ]
 }
 expect_silent "the cases cover the server's commands" commands_without_case

@@ -1,7 +1,7 @@
 # A rolling restart moves the writer once: the writer lets waiting nodes go first, and is followed by a node that has had its turn.
 . "$(dirname "$0")/lib.sh"
-. "$(dirname "$0")/ctl.sh"
-. "$(dirname "$0")/planned.sh"
+. "$(dirname "$0")/lib/ctl.sh"
+. "$(dirname "$0")/lib/planned.sh"
 test_begin
 must with_plugin
 must cluster_start 3

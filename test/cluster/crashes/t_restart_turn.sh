@@ -1,8 +1,8 @@
 # `lockstepctl restart` refuses what the cluster cannot spare, keeps its turn when it is interrupted or the start fails, and
 # is finished by repeating it. The preferred writer outlasts a full outage.
 . "$(dirname "$0")/lib.sh"
-. "$(dirname "$0")/ctl.sh"
-. "$(dirname "$0")/planned.sh"
+. "$(dirname "$0")/lib/ctl.sh"
+. "$(dirname "$0")/lib/planned.sh"
 test_begin
 must with_plugin
 must cluster_start 3

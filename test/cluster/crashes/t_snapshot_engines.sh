@@ -2,8 +2,8 @@
 # joiner and a restore have each row once.
 # shellcheck shell=bash source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
-. "$(dirname "$0")/ctl.sh"
-. "$(dirname "$0")/backup.sh"
+. "$(dirname "$0")/lib/ctl.sh"
+. "$(dirname "$0")/lib/backup.sh"
 NODE_CNF="log-bin=bin
 log-slave-updates"
 SST=${METHOD:-mariabackup} START_TIMEOUT=90

@@ -1,8 +1,8 @@
 # A long ALTER TABLE stops no writes to other tables, and KILL ends it with no node changed.
 # shellcheck shell=bash source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
-# shellcheck source=test/cluster/ahead.sh
-. "$(dirname "$0")/ahead.sh"
+# shellcheck source=test/cluster/lib/ahead.sh
+. "$(dirname "$0")/lib/ahead.sh"
 ignoring_ddl_errors
 needs_patches "tables that are built ahead"
 ahead_begin

@@ -1,11 +1,11 @@
 # With the default options, Alembic migrates a large table through HAProxy, while the application's sessions there go on writing.
-# shellcheck shell=bash source=test/cluster/keeps_writer.sh
-. "$(dirname "$0")/keeps_writer.sh"
-# shellcheck source=test/cluster/ahead.sh
-. "$(dirname "$0")/ahead.sh"
+# shellcheck shell=bash source=test/cluster/lib/keeps_writer.sh
+. "$(dirname "$0")/lib/keeps_writer.sh"
+# shellcheck source=test/cluster/lib/ahead.sh
+. "$(dirname "$0")/lib/ahead.sh"
 test_begin
 must /usr/bin/python3 -c "import alembic, pymysql" # python3-oslo.db brings Alembic
-must gcc -shared -fPIC -o "$LS_WORK/slow_atan.so" slow_atan.c -lm
+must gcc -shared -fPIC -o "$LS_WORK/slow_atan.so" shims/slow_atan.c -lm
 NODE_PRELOAD=$LS_WORK/slow_atan.so
 proxied_cluster
 must sql 1 "CREATE TABLE t.m (id INT PRIMARY KEY, n INT NOT NULL, s VARCHAR(500));

@@ -1,8 +1,8 @@
 # A child table is copied ahead while clients on all nodes delete its parents and grandparents. No node keeps an orphan.
 # shellcheck shell=bash source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
-# shellcheck source=test/cluster/ahead.sh
-. "$(dirname "$0")/ahead.sh"
+# shellcheck source=test/cluster/lib/ahead.sh
+. "$(dirname "$0")/lib/ahead.sh"
 ahead_begin
 must cluster_start 2
 must sql 1 "CREATE DATABASE t; USE t;

@@ -2,8 +2,8 @@
 # answer is true.
 # shellcheck shell=bash source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
-# shellcheck source=test/cluster/ahead.sh
-. "$(dirname "$0")/ahead.sh"
+# shellcheck source=test/cluster/lib/ahead.sh
+. "$(dirname "$0")/lib/ahead.sh"
 NODE_OPTIONS="evs.suspect_timeout=PT3S;evs.inactive_timeout=PT6S;"
 ahead_begin
 must spaces_make 3

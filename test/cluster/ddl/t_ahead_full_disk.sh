@@ -1,8 +1,8 @@
 # A table that is built ahead does not fit on a disk. The statement fails before any node has to disconnect, and succeeds once there is room.
 # shellcheck shell=bash source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
-# shellcheck source=test/cluster/ahead.sh
-. "$(dirname "$0")/ahead.sh"
+# shellcheck source=test/cluster/lib/ahead.sh
+. "$(dirname "$0")/lib/ahead.sh"
 NODE_OPTIONS="gcache.size=16M;"
 ahead_begin
 must spaces_make 3

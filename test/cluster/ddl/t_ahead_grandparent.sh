@@ -2,8 +2,8 @@
 # that. The copy gives way, also when it already waits for its last turn. Of two builds, the later one waits.
 # shellcheck shell=bash source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
-# shellcheck source=test/cluster/ahead.sh
-. "$(dirname "$0")/ahead.sh"
+# shellcheck source=test/cluster/lib/ahead.sh
+. "$(dirname "$0")/lib/ahead.sh"
 ahead_begin
 must cluster_start 2
 must ahead_table

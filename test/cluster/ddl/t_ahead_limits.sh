@@ -1,8 +1,8 @@
 # Only the limits of the client's session end a build, and the client gets the server's own error from the node that meets it first.
 # shellcheck shell=bash source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
-# shellcheck source=test/cluster/ahead.sh
-. "$(dirname "$0")/ahead.sh"
+# shellcheck source=test/cluster/lib/ahead.sh
+. "$(dirname "$0")/lib/ahead.sh"
 ahead_begin
 must cluster_start 2
 AHEAD_ROWS=600

@@ -1,8 +1,8 @@
 # A session that has locked the table holds up only the last step of a build. Commits go on, and KILL ends the statement.
 # shellcheck shell=bash source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
-# shellcheck source=test/cluster/ahead.sh
-. "$(dirname "$0")/ahead.sh"
+# shellcheck source=test/cluster/lib/ahead.sh
+. "$(dirname "$0")/lib/ahead.sh"
 needs_patches "tables that are built ahead"
 ahead_begin
 must cluster_start 2

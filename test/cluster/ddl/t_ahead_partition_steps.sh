@@ -3,8 +3,8 @@
 #   VICTIMS   the nodes that crash in turn: the origin 1, and the builder 3
 # shellcheck shell=bash source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
-# shellcheck source=test/cluster/ahead.sh
-. "$(dirname "$0")/ahead.sh"
+# shellcheck source=test/cluster/lib/ahead.sh
+. "$(dirname "$0")/lib/ahead.sh"
 NODE_OPTIONS="evs.suspect_timeout=PT2S;evs.inactive_timeout=PT4S;"
 ahead_begin
 must gcc -shared -fPIC -o "$LS_WORK/stop_at.so" stop_at.c

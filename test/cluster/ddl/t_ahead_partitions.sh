@@ -2,8 +2,8 @@
 # node ends with exactly the acknowledged rows. Work on single partitions, and all work at format 10, stays in the order.
 # shellcheck shell=bash source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
-# shellcheck source=test/cluster/ahead.sh
-. "$(dirname "$0")/ahead.sh"
+# shellcheck source=test/cluster/lib/ahead.sh
+. "$(dirname "$0")/lib/ahead.sh"
 NODE_CNF=$'log-bin\nlog-slave-updates\nwsrep-gtid-mode=ON\nwsrep-gtid-domain-id=7\nwsrep-slave-threads=2'
 node_options "cluster.format=10;"
 ahead_begin

@@ -1,8 +1,8 @@
 # A table is copied ahead beside writers of related tables. One that only might change it, through a trigger, does not cancel the statement.
 # shellcheck shell=bash source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
-# shellcheck source=test/cluster/ahead.sh
-. "$(dirname "$0")/ahead.sh"
+# shellcheck source=test/cluster/lib/ahead.sh
+. "$(dirname "$0")/lib/ahead.sh"
 ahead_begin
 must cluster_start 2
 AHEAD_ROWS=2000

@@ -1,8 +1,8 @@
 # OPTIMIZE TABLE waits for the build of a parent or a child, although its keys name neither. The foreign key stays in force.
 # shellcheck shell=bash source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
-# shellcheck source=test/cluster/ahead.sh
-. "$(dirname "$0")/ahead.sh"
+# shellcheck source=test/cluster/lib/ahead.sh
+. "$(dirname "$0")/lib/ahead.sh"
 ahead_begin
 must cluster_start 2
 must ahead_table

@@ -2,8 +2,8 @@
 # statement once, under the same GTID. Other DDL on the table waits, and a row that does not fit fails the statement everywhere.
 # shellcheck shell=bash source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
-# shellcheck source=test/cluster/ahead.sh
-. "$(dirname "$0")/ahead.sh"
+# shellcheck source=test/cluster/lib/ahead.sh
+. "$(dirname "$0")/lib/ahead.sh"
 NODE_CNF=$'log-bin\nlog-slave-updates\nwsrep-gtid-mode=ON\nwsrep-gtid-domain-id=7\nwsrep-slave-threads=2'
 ahead_begin
 must cluster_start 3

@@ -1,6 +1,6 @@
 # CREATE TABLE ... SELECT, and LIKE a temporary table, give each node the origin's definition in any session, or are refused with advice.
-# shellcheck shell=bash source=test/cluster/prevent.sh
-. "$(dirname "$0")/prevent.sh"
+# shellcheck shell=bash source=test/cluster/lib/prevent.sh
+. "$(dirname "$0")/lib/prevent.sh"
 test_begin
 must cluster_start 2
 must sql 1 "CREATE DATABASE t CHARSET utf8mb4"

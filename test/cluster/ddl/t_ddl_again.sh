@@ -2,7 +2,7 @@
 # DDL that fails on some nodes for a local reason costs no SST. Those nodes are stalled, and execute it again under the same GTID.
 # shellcheck source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
-. "$(dirname "$0")/apply_again.sh"
+. "$(dirname "$0")/lib/apply_again.sh"
 test_begin
 must cluster_start_with_tmpdirs wsrep-gtid-mode=ON wsrep-gtid-domain-id=7 gtid-strict-mode innodb-sort-buffer-size=64K
 must sql 1 "CREATE DATABASE t; USE t; CREATE TABLE k (id INT AUTO_INCREMENT PRIMARY KEY); CREATE TABLE b (id INT PRIMARY KEY, s CHAR(200)) CHARSET latin1;

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # A statement that succeeds everywhere and leaves the nodes different is reported, until that is repaired or dismissed.
-# shellcheck source=test/cluster/digests.sh
-. "$(dirname "$0")/digests.sh"
+# shellcheck source=test/cluster/lib/digests.sh
+. "$(dirname "$0")/lib/digests.sh"
 test_begin
 must with_plugin
 must cluster_start 3

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # Ordinary DDL and account statements raise no alarm: not at once, not in quick succession, and not after an IST or an SST.
-# shellcheck source=test/cluster/digests.sh
-. "$(dirname "$0")/digests.sh"
+# shellcheck source=test/cluster/lib/digests.sh
+. "$(dirname "$0")/lib/digests.sh"
 test_begin
 must with_plugin
 must prepare_ordinary
@@ -9,7 +9,7 @@ must cluster_start 3
 
 run_ordinary 1
 expect_same "each kind of statement leaves equal definitions" none "$(verdict 2)"
-must client 2 --comments <digests.sql
+must client 2 --comments <ddl/digests.sql
 expect_same "so does an application's schema" none "$(verdict 1)"
 must sql 3 "GRANT USAGE ON *.* TO owner@localhost$IDENTIFIED"
 must client 3 --user=owner app -e "CREATE PROCEDURE own() DO 1; CREATE VIEW own AS SELECT 1; SET PASSWORD = PASSWORD('new')"

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # A difference is found in each kind of object, outlasts restarts, and keeps its node from being a donor.
-# shellcheck source=test/cluster/digests.sh
-. "$(dirname "$0")/digests.sh"
+# shellcheck source=test/cluster/lib/digests.sh
+. "$(dirname "$0")/lib/digests.sh"
 other_engines keep
 test_begin
 must with_plugin

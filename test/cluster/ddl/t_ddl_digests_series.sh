@@ -1,10 +1,10 @@
 # shellcheck shell=bash
 # A cluster that is being upgraded from MariaDB 10.11 to 11.8 reports what differs between the series, and nothing else.
 # The newer server comes from the root of scripts/test-debian13.
-# shellcheck source=test/cluster/digests.sh
-. "$(dirname "$0")/digests.sh"
-# shellcheck source=test/cluster/newer_series.sh
-. "$(dirname "$0")/newer_series.sh"
+# shellcheck source=test/cluster/lib/digests.sh
+. "$(dirname "$0")/lib/digests.sh"
+# shellcheck source=test/cluster/lib/newer_series.sh
+. "$(dirname "$0")/lib/newer_series.sh"
 profile_without slow_syncs "the newer server runs on its own C library"
 test_begin
 newer_prepare
@@ -25,7 +25,7 @@ must sql 2 "ALTER TABLE old.t ADD n INT; ALTER DATABASE old COMMENT 'old'; GRANT
 expect_same "objects from before the upgrade are equal" none "$(verdict 1)"
 run_ordinary 2
 expect_same "each kind of statement leaves equal definitions" none "$(verdict 1)"
-must client 1 --comments <digests.sql
+must client 1 --comments <ddl/digests.sql
 expect_same "so does an application's schema" none "$(verdict 1)"
 for i in 1 2; do
     must client $i --default-character-set=utf8mb4 -e "CREATE DATABASE by$i CHARSET utf8mb4; USE by$i;

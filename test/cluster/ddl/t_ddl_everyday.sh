@@ -1,8 +1,8 @@
 # The statements of reporting jobs raise no alarm and stop no restore, while a real difference still does.
-# shellcheck shell=bash source=test/cluster/digests.sh
-. "$(dirname "$0")/digests.sh"
-# shellcheck source=test/cluster/backup.sh
-. "$(dirname "$0")/backup.sh"
+# shellcheck shell=bash source=test/cluster/lib/digests.sh
+. "$(dirname "$0")/lib/digests.sh"
+# shellcheck source=test/cluster/lib/backup.sh
+. "$(dirname "$0")/lib/backup.sh"
 other_engines keep
 test_begin
 ignoring_ddl_errors

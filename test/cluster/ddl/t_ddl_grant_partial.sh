@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # A GRANT that the server refuses for some of its accounts changes no node, or its node leaves.
-# shellcheck source=test/cluster/digests.sh
-. "$(dirname "$0")/digests.sh"
+# shellcheck source=test/cluster/lib/digests.sh
+. "$(dirname "$0")/lib/digests.sh"
 test_begin
 must with_plugin
 must cluster_start 3

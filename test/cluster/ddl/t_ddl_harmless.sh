@@ -1,6 +1,6 @@
 # Statements that end differently on the nodes, or depend on one node, and yet need no refusal and cost no node its data.
-# shellcheck shell=bash source=test/cluster/prevent.sh
-. "$(dirname "$0")/prevent.sh"
+# shellcheck shell=bash source=test/cluster/lib/prevent.sh
+. "$(dirname "$0")/lib/prevent.sh"
 ignoring_ddl_errors
 other_engines keep
 test_begin

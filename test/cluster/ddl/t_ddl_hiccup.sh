@@ -4,7 +4,7 @@
 . "$(dirname "$0")/lib.sh"
 other_engines keep
 test_begin
-must gcc -shared -fPIC -o "$LS_WORK/hold_ddl.so" hold_ddl.c
+must gcc -shared -fPIC -o "$LS_WORK/hold_ddl.so" shims/hold_ddl.c
 NODE_PRELOAD=$LS_WORK/hold_ddl.so
 NODE_CNF="wsrep_mode=REPLICATE_MYISAM"
 NODE_OPTIONS="evs.suspect_timeout=PT8S"

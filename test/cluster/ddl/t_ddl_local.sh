@@ -1,6 +1,6 @@
 # DDL depends on no limit, setting or temporary table of one node, and a node on which it fails all the same leaves.
-# shellcheck shell=bash source=test/cluster/prevent.sh
-. "$(dirname "$0")/prevent.sh"
+# shellcheck shell=bash source=test/cluster/lib/prevent.sh
+. "$(dirname "$0")/lib/prevent.sh"
 other_engines keep
 test_begin
 must with_plugin

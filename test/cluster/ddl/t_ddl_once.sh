@@ -6,7 +6,7 @@ other_engines keep
 test_begin
 NODE_CNF="wsrep-mode=REPLICATE_MYISAM
 innodb-flush-log-at-timeout=6"
-must gcc -shared -fPIC -o "$LS_WORK/hold_ddl.so" hold_ddl.c
+must gcc -shared -fPIC -o "$LS_WORK/hold_ddl.so" shims/hold_ddl.c
 NODE_PRELOAD=$LS_WORK/hold_ddl.so
 must cluster_start_on_disks 3 700
 must sql 1 "CREATE DATABASE d; CREATE TABLE d.a (c CHAR(1) PRIMARY KEY); CREATE TABLE d.b LIKE d.a;

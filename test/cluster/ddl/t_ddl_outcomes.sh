@@ -1,8 +1,8 @@
 # shellcheck shell=bash
 # No fault: whatever a statement has done before it failed, the nodes are equal, or say that they may not be.
-# shellcheck source=test/cluster/streams.sh
-. "$(dirname "$0")/streams.sh"
-. "$(dirname "$0")/ctl.sh"
+# shellcheck source=test/cluster/lib/streams.sh
+. "$(dirname "$0")/lib/streams.sh"
+. "$(dirname "$0")/lib/ctl.sh"
 ignoring_ddl_errors
 other_engines keep
 test_begin

@@ -1,6 +1,6 @@
 # DDL that fails on rows which are not replicated votes no node out, because its SST would erase their only copy.
-# shellcheck source=test/cluster/prevent.sh
-. "$(dirname "$0")/prevent.sh"
+# shellcheck source=test/cluster/lib/prevent.sh
+. "$(dirname "$0")/lib/prevent.sh"
 ignoring_ddl_errors
 other_engines keep
 test_begin

@@ -1,9 +1,9 @@
 # shellcheck shell=bash
 # CREATE OR REPLACE TABLE ... SELECT drops the old table before the server calls the provider. However it ends, Synced
 # nodes are equal.
-# shellcheck source=test/cluster/streams.sh
-. "$(dirname "$0")/streams.sh"
-. "$(dirname "$0")/ctl.sh"
+# shellcheck source=test/cluster/lib/streams.sh
+. "$(dirname "$0")/lib/streams.sh"
+. "$(dirname "$0")/lib/ctl.sh"
 test_begin
 NODE_OPTIONS="evs.suspect_timeout=PT3S;"
 NODE_CNF="lower-case-table-names=1"

@@ -1,6 +1,6 @@
 # A CREATE OR REPLACE TABLE ... SELECT that is refused for its definition leaves the old table on all nodes.
-# shellcheck shell=bash source=test/cluster/prevent.sh
-. "$(dirname "$0")/prevent.sh"
+# shellcheck shell=bash source=test/cluster/lib/prevent.sh
+. "$(dirname "$0")/lib/prevent.sh"
 test_begin
 must cluster_start 2
 must sql 1 "CREATE DATABASE t CHARSET utf8mb4"

@@ -1,7 +1,7 @@
 # During CREATE OR REPLACE TABLE ... SELECT, only its node lacks the old table. No client gets OK for what that table forbids on
 # the other nodes, or for a replacement that they cannot make.
-# shellcheck shell=bash source=test/cluster/streams.sh
-. "$(dirname "$0")/streams.sh"
+# shellcheck shell=bash source=test/cluster/lib/streams.sh
+. "$(dirname "$0")/lib/streams.sh"
 [ "${PATCHES:-}" != no ] || test_skip "a node without patches sees the statement only after its drop"
 test_begin
 must cluster_start 3

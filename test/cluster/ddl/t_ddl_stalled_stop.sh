@@ -2,7 +2,7 @@
 # A node that is stopped while it is stalled in DDL, and while a client's commit waits behind that, returns by IST.
 # shellcheck source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
-. "$(dirname "$0")/apply_again.sh"
+. "$(dirname "$0")/lib/apply_again.sh"
 test_begin
 [ "${PATCHES:-}" != no ] || test_skip "a node without patches executes nothing again"
 must cluster_start_with_tmpdirs innodb-sort-buffer-size=64K

@@ -1,6 +1,6 @@
 # DDL whose text the server or the provider rewrites means the same on all nodes.
-# shellcheck source=test/cluster/prevent.sh
-. "$(dirname "$0")/prevent.sh"
+# shellcheck source=test/cluster/lib/prevent.sh
+. "$(dirname "$0")/lib/prevent.sh"
 other_engines keep
 test_begin
 must cluster_start 2

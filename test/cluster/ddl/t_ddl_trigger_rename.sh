@@ -1,11 +1,11 @@
 # shellcheck shell=bash
 # The server looks up a trigger's table before DROP TRIGGER is ordered. Behind a rename of that table it would keep the trigger on
 # its own node only. So the statement is refused, and its repetition works.
-# shellcheck source=test/cluster/digests.sh
-. "$(dirname "$0")/digests.sh"
+# shellcheck source=test/cluster/lib/digests.sh
+. "$(dirname "$0")/lib/digests.sh"
 test_begin
 must with_plugin
-must gcc -shared -fPIC -o "$LS_WORK/hold_ddl.so" hold_ddl.c
+must gcc -shared -fPIC -o "$LS_WORK/hold_ddl.so" shims/hold_ddl.c
 NODE_PRELOAD=$LS_WORK/hold_ddl.so
 must cluster_start 3
 must sql 1 "CREATE DATABASE d"

@@ -3,7 +3,7 @@
 . "$(dirname "$0")/lib.sh"
 test_begin
 NODE_OPTIONS="evs.suspect_timeout=PT3S;"
-must gcc -shared -fPIC -o "$LS_WORK/hold_ddl.so" hold_ddl.c
+must gcc -shared -fPIC -o "$LS_WORK/hold_ddl.so" shims/hold_ddl.c
 NODE_PRELOAD=$LS_WORK/hold_ddl.so
 must with_plugin
 must spaces_make 3

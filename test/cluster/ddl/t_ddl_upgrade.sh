@@ -1,6 +1,6 @@
 # A cluster of the previous release is upgraded node by node, and its format is raised, while every running node sends DDL of each kind.
-# shellcheck shell=bash source=test/cluster/upgrades.sh
-. "$(dirname "$0")/upgrades.sh"
+# shellcheck shell=bash source=test/cluster/lib/upgrades.sh
+. "$(dirname "$0")/lib/upgrades.sh"
 test_begin
 cluster_of_release $PREVIOUS
 must sql 1 "CREATE DATABASE d"

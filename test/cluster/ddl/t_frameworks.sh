@@ -1,7 +1,7 @@
 # The migrations of Django, Active Record and Laravel on tables with rows, while all nodes write: each one succeeds, or is
 # refused with advice that works, and the nodes stay equal.
-# shellcheck shell=bash source=test/cluster/prevent.sh
-. "$(dirname "$0")/prevent.sh"
+# shellcheck shell=bash source=test/cluster/lib/prevent.sh
+. "$(dirname "$0")/lib/prevent.sh"
 python=$("$LS_ROOT/scripts/install-frameworks") || exit 77 # skipped; the script has said why
 THREADS=4
 test_begin

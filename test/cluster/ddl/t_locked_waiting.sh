@@ -1,7 +1,7 @@
 # A LOCK TABLES that is still waiting blocks an applier, and the holder of its table waits for that applier. The statement gives way,
 # and every transaction commits.
-# shellcheck shell=bash source=test/cluster/streams.sh
-. "$(dirname "$0")/streams.sh"
+# shellcheck shell=bash source=test/cluster/lib/streams.sh
+. "$(dirname "$0")/lib/streams.sh"
 test_begin
 must cluster_start 2
 must sql 1 "CREATE DATABASE t; CREATE TABLE t.a (n INT PRIMARY KEY); CREATE TABLE t.b LIKE t.a; CREATE TABLE t.gate LIKE t.a"

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # All nodes crash, and only the one with a DDL mismatch has completed the last statement. It does not become the donor.
-# shellcheck source=test/cluster/mismatch.sh
-. "$(dirname "$0")/mismatch.sh"
+# shellcheck source=test/cluster/ddl/mismatch.sh
+. "$(dirname "$0")/ddl/mismatch.sh"
 test_begin
 mismatch_begin
 hold_in_ddl "$good" "$other"

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # A node with a DDL mismatch is the last choice as a donor, and its copy is listed too. A node with good tables waits instead.
-# shellcheck source=test/cluster/mismatch.sh
-. "$(dirname "$0")/mismatch.sh"
+# shellcheck source=test/cluster/ddl/mismatch.sh
+. "$(dirname "$0")/ddl/mismatch.sh"
 test_begin
 mismatch_begin
 must node_stop "$other"

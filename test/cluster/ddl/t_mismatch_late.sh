@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # A statement fails on a node during its IST, after the other node has restarted and forgotten its own outcome.
-# shellcheck source=test/cluster/mismatch.sh
-. "$(dirname "$0")/mismatch.sh"
+# shellcheck source=test/cluster/ddl/mismatch.sh
+. "$(dirname "$0")/ddl/mismatch.sh"
 ignoring_ddl_errors
 test_begin
 must with_plugin

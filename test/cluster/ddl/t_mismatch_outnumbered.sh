@@ -1,8 +1,8 @@
 # shellcheck shell=bash
 # No statement has failed, but one node's table differs from the majority's. After a crash of all nodes during DDL, it is no
 # recovery source.
-# shellcheck source=test/cluster/mismatch.sh
-. "$(dirname "$0")/mismatch.sh"
+# shellcheck source=test/cluster/ddl/mismatch.sh
+. "$(dirname "$0")/ddl/mismatch.sh"
 test_begin
 mismatch_cluster
 must sql "$good" "ALTER TABLE d.t ADD acknowledged INT"

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # Only the node with a DDL mismatch still runs. `recover` does not continue from it without --force, and its advice keeps the column.
-# shellcheck source=test/cluster/mismatch.sh
-. "$(dirname "$0")/mismatch.sh"
+# shellcheck source=test/cluster/ddl/mismatch.sh
+. "$(dirname "$0")/ddl/mismatch.sh"
 test_begin
 mismatch_begin
 expect_same "only that node is in doubt" "ON OFF" "$(status "$odd" lockstep_may_differ) $(status "$good" lockstep_may_differ)"

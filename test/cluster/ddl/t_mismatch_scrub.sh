@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # The scrub has found that one node lacks a row. After a crash of all nodes during DDL, that node is no recovery source.
-# shellcheck source=test/cluster/mismatch.sh
-. "$(dirname "$0")/mismatch.sh"
+# shellcheck source=test/cluster/ddl/mismatch.sh
+. "$(dirname "$0")/ddl/mismatch.sh"
 test_begin
 mismatch_cluster
 must sql "$good" "INSERT INTO d.t VALUES (1), (2)"

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # All nodes crash during DDL. The one with a DDL mismatch does not become the recovery source, and the report stays.
-# shellcheck source=test/cluster/mismatch.sh
-. "$(dirname "$0")/mismatch.sh"
+# shellcheck source=test/cluster/ddl/mismatch.sh
+. "$(dirname "$0")/ddl/mismatch.sh"
 test_begin
 mismatch_begin
 hold_in_ddl 1 2 3

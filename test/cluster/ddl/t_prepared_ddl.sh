@@ -33,7 +33,7 @@ for node in 1 2; do
     expect "  and is checked in that of its EXECUTE" both "SHOW CREATE TABLE z" "0000-00-00"
     must run $node "$(later "CREATE USER u$node IDENTIFIED BY 'a\\\\tb'" "sql_mode = NO_BACKSLASH_ESCAPES")"
     expect "so has a password" both "SELECT password = PASSWORD('a\\tb') FROM mysql.user WHERE user = 'u$node'" 1
-    must "$LS_ROOT/test/cluster/prepared_ddl.py" "$(node_dir $node)/sock" "CREATE TABLE $db.b (r REAL)" "SET sql_mode = REAL_AS_FLOAT"
+    must "$LS_ROOT/test/cluster/ddl/prepared_ddl.py" "$(node_dir $node)/sock" "CREATE TABLE $db.b (r REAL)" "SET sql_mode = REAL_AS_FLOAT"
     expect "so has the binary protocol" both "SHOW CREATE TABLE b" double
     must at_once $node "PREPARE s FROM 'ALTER TABLE b ADD s REAL'; SET STATEMENT sql_mode = REAL_AS_FLOAT FOR EXECUTE s"
     expect "  and SET STATEMENT in the same query" both "SHOW CREATE TABLE b" "\`s\` double"

@@ -1,6 +1,6 @@
 # Everyday DDL on tables with rows gives all nodes the same result, or is refused before any node has changed.
-# shellcheck shell=bash source=test/cluster/prevent.sh
-. "$(dirname "$0")/prevent.sh"
+# shellcheck shell=bash source=test/cluster/lib/prevent.sh
+. "$(dirname "$0")/lib/prevent.sh"
 THREADS=1 # so that one lock holds back all that a node applies
 other_engines keep
 test_begin

@@ -1,8 +1,8 @@
 # A node that was down, and a restore, check their copy of a table before an ALTER TABLE that depends on it.
-# shellcheck shell=bash source=test/cluster/prevent.sh
-. "$(dirname "$0")/prevent.sh"
-# shellcheck source=test/cluster/backup.sh
-. "$(dirname "$0")/backup.sh"
+# shellcheck shell=bash source=test/cluster/lib/prevent.sh
+. "$(dirname "$0")/lib/prevent.sh"
+# shellcheck source=test/cluster/lib/backup.sh
+. "$(dirname "$0")/lib/backup.sh"
 other_engines keep
 test_begin
 must with_plugin

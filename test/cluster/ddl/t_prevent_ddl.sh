@@ -1,6 +1,6 @@
 # DDL that the server replicates inexactly or not at all reaches all nodes as it was meant, or is refused.
-# shellcheck shell=bash source=test/cluster/prevent.sh
-. "$(dirname "$0")/prevent.sh"
+# shellcheck shell=bash source=test/cluster/lib/prevent.sh
+. "$(dirname "$0")/lib/prevent.sh"
 other_engines keep
 needs_patches "way to replicate these statements"
 test_begin

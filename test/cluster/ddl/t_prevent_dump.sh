@@ -1,7 +1,7 @@
 # Where the mysql schema cannot be loaded on all nodes, the restore of `mariadb-dump --all-databases` stops before it touches the
 # accounts, and both ways that its error names work.
-# shellcheck shell=bash source=test/cluster/prevent.sh
-. "$(dirname "$0")/prevent.sh"
+# shellcheck shell=bash source=test/cluster/lib/prevent.sh
+. "$(dirname "$0")/lib/prevent.sh"
 test_begin
 must with_plugin
 must cluster_start 2

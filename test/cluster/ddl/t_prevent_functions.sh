@@ -1,10 +1,10 @@
 # Each function that the server accepts in the default of a new column gives all nodes the same rows, or is refused.
-# shellcheck shell=bash source=test/cluster/prevent.sh
-. "$(dirname "$0")/prevent.sh"
+# shellcheck shell=bash source=test/cluster/lib/prevent.sh
+. "$(dirname "$0")/lib/prevent.sh"
 test_begin
 must cluster_start 2
 must sql 1 "CREATE DATABASE t"
-must eval "/usr/bin/python3 alter_functions.py '$(node_dir 1)/sock' >'$LS_WORK/calls'"
+must eval "/usr/bin/python3 programs/alter_functions.py '$(node_dir 1)/sock' >'$LS_WORK/calls'"
 mapfile -t calls <"$LS_WORK/calls"
 expect "there are over 200" test "${#calls[@]}" -gt 200
 

@@ -1,6 +1,6 @@
 # A unique key USING HASH is as safe as any other: appliers keep the order of its values, and two nodes cannot both take one.
-# shellcheck shell=bash source=test/cluster/prevent.sh
-. "$(dirname "$0")/prevent.sh"
+# shellcheck shell=bash source=test/cluster/lib/prevent.sh
+. "$(dirname "$0")/lib/prevent.sh"
 THREADS=4
 test_begin
 must cluster_start 3

@@ -1,11 +1,11 @@
 # Statements that the server would execute differently on their own node are refused, or reach all nodes. A cascade of a statement
 # that both updates and deletes crashes no applier.
-# shellcheck shell=bash source=test/cluster/prevent.sh
-. "$(dirname "$0")/prevent.sh"
+# shellcheck shell=bash source=test/cluster/lib/prevent.sh
+. "$(dirname "$0")/lib/prevent.sh"
 [ "${PATCHES:-}" != no ] || test_skip "a node without patches does not see most of these statements"
 test_begin
 must with_plugin
-must gcc -shared -fPIC -o "$LS_WORK/plugins/udf.so" "$LS_ROOT/test/cluster/udf.c"
+must gcc -shared -fPIC -o "$LS_WORK/plugins/udf.so" "$LS_ROOT/test/cluster/shims/udf.c"
 must cluster_start 2
 must sql 1 "CREATE DATABASE t"
 on_both() { [ "$(run 1 "$1")" = "$2" ] && [ "$(run 2 "SET wsrep_sync_wait = 15; $1")" = "$2" ]; }

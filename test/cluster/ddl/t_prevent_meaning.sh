@@ -1,6 +1,6 @@
 # An ALTER TABLE that numbers, chooses or converts rows gives those of a single server, or the client is told why not.
-# shellcheck shell=bash source=test/cluster/prevent.sh
-. "$(dirname "$0")/prevent.sh"
+# shellcheck shell=bash source=test/cluster/lib/prevent.sh
+. "$(dirname "$0")/lib/prevent.sh"
 THREADS=1 # parallel appliers can store inserts in another order
 other_engines keep
 test_begin

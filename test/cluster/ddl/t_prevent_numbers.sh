@@ -1,6 +1,6 @@
 # Migrations that number rows, or fill them from RAND(), run and give all nodes the same rows.
-# shellcheck shell=bash disable=SC2016 source=test/cluster/prevent.sh
-. "$(dirname "$0")/prevent.sh"
+# shellcheck shell=bash disable=SC2016 source=test/cluster/lib/prevent.sh
+. "$(dirname "$0")/lib/prevent.sh"
 without_switch
 test_begin
 must cluster_start 2

@@ -1,6 +1,6 @@
 # A write whose row events would give the other nodes other rows is refused, and the advice in its error works.
-# shellcheck shell=bash source=test/cluster/prevent.sh
-. "$(dirname "$0")/prevent.sh"
+# shellcheck shell=bash source=test/cluster/lib/prevent.sh
+. "$(dirname "$0")/lib/prevent.sh"
 test_begin
 must cluster_start 2
 must sql 1 "CREATE DATABASE t"

@@ -1,6 +1,6 @@
 # A sort that fails in its second statement, on a virtual column that overflows, leaves the table as it was on all nodes.
-# shellcheck shell=bash source=test/cluster/prevent.sh
-. "$(dirname "$0")/prevent.sh"
+# shellcheck shell=bash source=test/cluster/lib/prevent.sh
+. "$(dirname "$0")/lib/prevent.sh"
 test_begin
 must cluster_start 2
 must sql 1 "CREATE DATABASE t"

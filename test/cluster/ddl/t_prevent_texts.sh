@@ -1,7 +1,7 @@
 # A write that the server replicates as text, or not at all, is refused unless each node gets the same rows from it.
 # That concerns binlog_format=STATEMENT and MIXED, and tables that are versioned by transaction ids.
-# shellcheck shell=bash source=test/cluster/prevent.sh
-. "$(dirname "$0")/prevent.sh"
+# shellcheck shell=bash source=test/cluster/lib/prevent.sh
+. "$(dirname "$0")/lib/prevent.sh"
 THREADS=1 # so that one lock holds back all that a node applies
 other_engines keep
 test_begin

@@ -1,6 +1,6 @@
 # Under secure_timestamp=YES, a write is refused if the other nodes would replace one of its times by their own.
-# shellcheck shell=bash source=test/cluster/prevent.sh
-. "$(dirname "$0")/prevent.sh"
+# shellcheck shell=bash source=test/cluster/lib/prevent.sh
+. "$(dirname "$0")/lib/prevent.sh"
 NODE_CNF="secure-timestamp=YES"
 profile_without schema "its DEFAULT CURRENT_TIMESTAMP column differs under secure_timestamp=YES"
 test_begin

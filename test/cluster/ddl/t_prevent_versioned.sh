@@ -1,6 +1,6 @@
 # Writes that the server does not replicate for a table that is versioned by transaction ids are refused.
-# shellcheck source=test/cluster/prevent.sh
-. "$(dirname "$0")/prevent.sh"
+# shellcheck source=test/cluster/lib/prevent.sh
+. "$(dirname "$0")/lib/prevent.sh"
 test_begin
 must cluster_start 2
 must sql 1 "CREATE DATABASE t"

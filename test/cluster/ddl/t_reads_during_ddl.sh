@@ -2,11 +2,11 @@
 # From then on, a read waits for that node's commits.
 # shellcheck shell=bash source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
-# shellcheck source=test/cluster/ahead.sh
-. "$(dirname "$0")/ahead.sh"
+# shellcheck source=test/cluster/lib/ahead.sh
+. "$(dirname "$0")/lib/ahead.sh"
 NODE_CNF=wsrep-sync-wait=1
 test_begin
-must gcc -shared -fPIC -o "$LS_WORK/slow_atan.so" slow_atan.c -lm
+must gcc -shared -fPIC -o "$LS_WORK/slow_atan.so" shims/slow_atan.c -lm
 # shellcheck disable=SC2034 # for scripts/lib
 NODE_PRELOAD=$LS_WORK/slow_atan.so
 must cluster_start 3

@@ -1,6 +1,6 @@
 # A dump replaces a table with AUTO partitions, which an earlier release has created. A refusal after its DROP would leave none.
-# shellcheck shell=bash source=test/cluster/prevent.sh
-. "$(dirname "$0")/prevent.sh"
+# shellcheck shell=bash source=test/cluster/lib/prevent.sh
+. "$(dirname "$0")/lib/prevent.sh"
 test_begin
 must with_plugin
 must cluster_start 2

@@ -1,6 +1,6 @@
 # The table of functions has all of the server's, and DDL and replicated DML are judged by it however a call is spelt.
-# shellcheck shell=bash source=test/cluster/prevent.sh
-. "$(dirname "$0")/prevent.sh"
+# shellcheck shell=bash source=test/cluster/lib/prevent.sh
+. "$(dirname "$0")/lib/prevent.sh"
 NODE_CNF="wsrep-mode=REPLICATE_MYISAM"
 other_engines keep
 test_begin

@@ -1,6 +1,6 @@
 # Power cuts lose no acknowledged row while the appliers form groups of transactions with savepoints, and the GTIDs stay equal.
-# shellcheck shell=bash source=test/cluster/groups.sh
-. "$(dirname "$0")/groups.sh"
+# shellcheck shell=bash source=test/cluster/lib/groups.sh
+. "$(dirname "$0")/lib/groups.sh"
 needs_groups
 NODE_CNF=innodb-flush-log-at-trx-commit=1
 test_begin

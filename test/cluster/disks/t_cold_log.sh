@@ -5,7 +5,7 @@
 . "$(dirname "$0")/lib.sh"
 test_begin
 must with_plugin
-must gcc -O1 -fno-builtin -shared -fPIC -o "$LS_WORK/watch_loop.so" "$LS_ROOT/test/cluster/watch_loop.c" -ldl
+must gcc -O1 -fno-builtin -shared -fPIC -o "$LS_WORK/watch_loop.so" "$LS_ROOT/test/cluster/disks/watch_loop.c" -ldl
 NODE_PRELOAD=$LS_WORK/watch_loop.so
 keys=$LS_WORK/keys
 echo "1;$(openssl rand -hex 32)" >"$keys"
@@ -47,7 +47,7 @@ catch_up() {
     sleep 3 # what is newer counts as in memory
     for i in 1 2; do
         mapfile -t segments < <(log_segments "$(data "$i")" | head -n -1)
-        must "$LS_ROOT/test/cluster/evict.py" "$(node_pid "$i")" "${segments[@]}"
+        must "$LS_ROOT/test/cluster/programs/evict.py" "$(node_pid "$i")" "${segments[@]}"
         must touch "$(data "$i")/slow_reads"
     done
     for i in 1 2 3; do

@@ -1,7 +1,7 @@
 # A disk that fills is announced on every node, and the other nodes know why its node has left. The printed advice frees
 # space, and the node returns by itself, also after a crash without a byte left.
 . "$(dirname "$0")/lib.sh"
-. "$(dirname "$0")/ctl.sh"
+. "$(dirname "$0")/lib/ctl.sh"
 test_begin
 NODE_CNF="log_bin=binlog"
 must with_plugin

@@ -3,7 +3,7 @@
 # that has space only for its log holds another node's write-set in memory.
 # shellcheck source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
-. "$(dirname "$0")/large.sh"
+. "$(dirname "$0")/lib/large.sh"
 [ "$(id -u)" = 0 ] || die "this test mounts a small file system and needs root"
 test_begin
 small=$LS_WORK/small

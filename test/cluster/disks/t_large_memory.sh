@@ -3,9 +3,9 @@
 # the archiver and a restore. LARGE_MIB sets its size, and LARGE_KEY=yes encrypts the logs.
 # shellcheck source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
-. "$(dirname "$0")/ctl.sh"
-. "$(dirname "$0")/backup.sh"
-. "$(dirname "$0")/large.sh"
+. "$(dirname "$0")/lib/ctl.sh"
+. "$(dirname "$0")/lib/backup.sh"
+. "$(dirname "$0")/lib/large.sh"
 test_begin
 need prlimit
 [ -z "$(sanitizer_preload)" ] || test_skip "a sanitizer needs more memory than the limit"

@@ -1,6 +1,6 @@
 # A joiner's donor is not the writer, and above all no node that a comparison has found to differ.
 . "$(dirname "$0")/lib.sh"
-. "$(dirname "$0")/ctl.sh"
+. "$(dirname "$0")/lib/ctl.sh"
 test_begin
 must with_plugin
 must cluster_start 3

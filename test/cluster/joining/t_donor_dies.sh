@@ -4,8 +4,8 @@
 # shellcheck source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
 test_begin
-# shellcheck source=test/cluster/rebuild.sh
-. "$(dirname "$0")/rebuild.sh"
+# shellcheck source=test/cluster/joining/rebuild.sh
+. "$(dirname "$0")/joining/rebuild.sh"
 
 say "over the replication port, the joiner asks the other donor"
 must rebuild before

@@ -4,8 +4,8 @@
 SST=mariabackup
 # shellcheck source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
-# shellcheck source=test/cluster/ctl.sh
-. "$(dirname "$0")/ctl.sh"
+# shellcheck source=test/cluster/lib/ctl.sh
+. "$(dirname "$0")/lib/ctl.sh"
 profile_without binlog "a node with a binary log cannot keep its files during an SST"
 test_begin
 must with_plugin

@@ -3,8 +3,8 @@
 # shellcheck source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
 test_begin
-# shellcheck source=test/cluster/sst.sh
-. "$(dirname "$0")/sst.sh"
+# shellcheck source=test/cluster/lib/sst.sh
+. "$(dirname "$0")/lib/sst.sh"
 NODE_CNF=$(printf '%s\n' log-bin=bin log-slave-updates wsrep-gtid-mode=ON wsrep-gtid-domain-id=7)
 NODE_OPTIONS="sst.timeout=PT4S"
 must tls_nodes 3

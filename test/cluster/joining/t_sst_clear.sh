@@ -1,10 +1,10 @@
 # shellcheck shell=bash
 # With TLS between the nodes, no SST travels in clear text unless sst.transport=script permits it. Port 4444 is closed
 # between the nodes, so an SST that arrives has used the replication port. Also: key files that are named pipes.
-. "$(dirname "$0")/doctor.sh"
+. "$(dirname "$0")/lib/doctor.sh"
 profile_without tls "it needs SST scripts that find no certificate of the server"
 test_begin
-. "$(dirname "$0")/sst.sh"
+. "$(dirname "$0")/lib/sst.sh"
 must with_plugin
 must tls_nodes 2
 must node_start 1 --wsrep-new-cluster

@@ -4,8 +4,8 @@
 # shellcheck source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
 test_begin
-# shellcheck source=test/cluster/sst.sh
-. "$(dirname "$0")/sst.sh"
+# shellcheck source=test/cluster/lib/sst.sh
+. "$(dirname "$0")/lib/sst.sh"
 must with_plugin
 must authority other
 must certificate foreign other "$yesterday" "$next_month"

@@ -3,8 +3,8 @@
 # shellcheck source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
 test_begin
-# shellcheck source=test/cluster/sst.sh
-. "$(dirname "$0")/sst.sh"
+# shellcheck source=test/cluster/lib/sst.sh
+. "$(dirname "$0")/lib/sst.sh"
 must with_plugin
 must tls_nodes 3
 must node_start 1 --wsrep-new-cluster

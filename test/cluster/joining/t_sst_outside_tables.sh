@@ -2,12 +2,12 @@
 # Files that are not provably the joiner's are named and never deleted, such as the donor's on a shared path. The advice works.
 # shellcheck shell=bash source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
-# shellcheck source=test/cluster/ctl.sh
-. "$(dirname "$0")/ctl.sh"
-# shellcheck source=test/cluster/hosts.sh
-. "$(dirname "$0")/hosts.sh"
-# shellcheck source=test/cluster/setup.sh
-. "$(dirname "$0")/setup.sh"
+# shellcheck source=test/cluster/lib/ctl.sh
+. "$(dirname "$0")/lib/ctl.sh"
+# shellcheck source=test/cluster/lib/hosts.sh
+. "$(dirname "$0")/lib/hosts.sh"
+# shellcheck source=test/cluster/lib/setup.sh
+. "$(dirname "$0")/lib/setup.sh"
 test_begin
 must install -d -o mysql "$LS_WORK/srv" # all hosts share it
 must hosts_make 2

@@ -3,7 +3,7 @@ SST=rsync
 . "$(dirname "$0")/lib.sh"
 profile_without tls "with TLS an SST does not take the scripts' own connection"
 test_begin
-. "$(dirname "$0")/sst.sh"
+. "$(dirname "$0")/lib/sst.sh"
 must with_plugin
 must spaces_make 2
 must cluster_prepare 2

@@ -1,7 +1,7 @@
 # An InnoDB table with a DATA DIRECTORY keeps its folder when it is renamed into another database, and mariabackup would
 # leave a joiner without it. The donor refuses and names it. The advice works, whatever links InnoDB leaves behind.
-# shellcheck source=test/cluster/machines.sh
-. "$(dirname "$0")/machines.sh"
+# shellcheck source=test/cluster/lib/machines.sh
+. "$(dirname "$0")/lib/machines.sh"
 test_begin
 must hosts_make 2
 volume=/var/lib/volume

@@ -4,8 +4,8 @@
 . "$(dirname "$0")/lib.sh"
 profile_without tls "it compares clusters with and without TLS"
 test_begin
-# shellcheck source=test/cluster/sst.sh
-. "$(dirname "$0")/sst.sh"
+# shellcheck source=test/cluster/lib/sst.sh
+. "$(dirname "$0")/lib/sst.sh"
 must authority ca
 must certificate node ca "$yesterday" "$next_month"
 must certs_done

@@ -1,8 +1,8 @@
 # A stall is part of a member's state: a joiner takes the writer rather than a stalled donor, and status needs no login on that node.
 # shellcheck shell=bash source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
-. "$(dirname "$0")/apply_again.sh"
-. "$(dirname "$0")/digests.sh"
+. "$(dirname "$0")/lib/apply_again.sh"
+. "$(dirname "$0")/lib/digests.sh"
 [ "${PATCHES:-}" != no ] || test_skip "a node without patches leaves where this one stalls"
 test_begin
 must cluster_start_with_tmpdirs

@@ -3,7 +3,7 @@
 # lockstep-mariadbd-safe as its binary. The node whose InnoDB is the most advanced lacks the last commits.
 # AGENT_PROGRAM=safe_program shows that the agent alone would bootstrap it, unless MANAGED=yes. FLUSH=1 changes that setting.
 . "$(dirname "$0")/lib.sh"
-. "$(dirname "$0")/reported.sh"
+. "$(dirname "$0")/managers/reported.sh"
 . "$(dirname "$0")/../../scripts/lib/pacemaker.sh"
 LS_OWN_PORTS=yes
 LS_NET=10.0.0

@@ -2,7 +2,7 @@
 # lockstep-mariadbd-safe reports the seqno of the write-set log, in each way that cluster managers ask. A manager that hands
 # that seqno back to the node does not make it skip commits.
 . "$(dirname "$0")/lib.sh"
-. "$(dirname "$0")/reported.sh"
+. "$(dirname "$0")/managers/reported.sh"
 NODE_CNF="innodb-flush-log-at-timeout=2700"
 NODE_OPTIONS="cluster.managed=no" # no commit may sync InnoDB
 test_begin

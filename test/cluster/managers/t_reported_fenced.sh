@@ -3,8 +3,8 @@
 # nodes commit fewer, and crash. With the setting that the manual recommends, a cluster manager still chooses right.
 # shellcheck source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
-# shellcheck source=test/cluster/reported.sh
-. "$(dirname "$0")/reported.sh"
+# shellcheck source=test/cluster/managers/reported.sh
+. "$(dirname "$0")/managers/reported.sh"
 NODE_CNF="innodb-flush-log-at-trx-commit=1"
 NODE_OPTIONS="evs.suspect_timeout=PT60S;evs.inactive_timeout=PT120S"
 tail=80 # more than the seqnos that the other nodes skip (rule 58)

@@ -3,8 +3,8 @@
 # its options. A file that cannot be read or found never passes for an empty one.
 # shellcheck source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
-# shellcheck source=test/cluster/reported.sh
-. "$(dirname "$0")/reported.sh"
+# shellcheck source=test/cluster/managers/reported.sh
+. "$(dirname "$0")/managers/reported.sh"
 [ "$(id -u)" = 0 ] || die "this test runs lockstepctl as another user than the server, and needs root"
 test_begin
 must wrapper_install

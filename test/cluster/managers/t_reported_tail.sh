@@ -2,7 +2,7 @@
 # A leader loses quorum with write-sets that no other node has received. The other nodes go on and commit fewer, then all
 # crash. The former leader has the longest log, and must not be the one that a cluster manager bootstraps.
 . "$(dirname "$0")/lib.sh"
-. "$(dirname "$0")/reported.sh"
+. "$(dirname "$0")/managers/reported.sh"
 tail=80 # more than the seqnos that the other nodes skip (rule 58)
 test_begin
 must wrapper_install

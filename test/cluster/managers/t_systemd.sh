@@ -10,8 +10,8 @@ NODES=2
 must cluster_start 2
 must sql 1 "CREATE USER lockstep_health@localhost IDENTIFIED BY 'a secret'"
 
-# shellcheck source=test/cluster/systemd.sh
-. "$(dirname "$0")/systemd.sh"
+# shellcheck source=test/cluster/managers/systemd.sh
+. "$(dirname "$0")/managers/systemd.sh"
 
 for unit in garb lockstep-archive lockstep-backup lockstep-health lockstep-scrub; do
     expect_silent "$unit.service is as systemd wants it" \

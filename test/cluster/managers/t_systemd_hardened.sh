@@ -2,7 +2,7 @@
 # ~/.my.cnf, `admin-login --from`, and then that password in no file. The scrub's unit notices that the account for SST is dropped.
 # shellcheck shell=bash
 . "$(dirname "$0")/lib.sh"
-. "$(dirname "$0")/ctl.sh"
+. "$(dirname "$0")/lib/ctl.sh"
 profile_without password "it gives root a password itself"
 profile_without mariabackup "the account for SST is Debian's"
 test_begin
@@ -16,8 +16,8 @@ must node_start 1 --wsrep-new-cluster
 debian_account() { sql 1 "CREATE OR REPLACE USER mysql@localhost IDENTIFIED VIA unix_socket; GRANT ALL ON *.* TO mysql@localhost"; }
 must debian_account
 must node_start 2
-# shellcheck source=test/cluster/systemd.sh
-. "$(dirname "$0")/systemd.sh"
+# shellcheck source=test/cluster/managers/systemd.sh
+. "$(dirname "$0")/managers/systemd.sh"
 must inside mount -t tmpfs -o mode=700 tmpfs /root
 printf '[client]\nsocket = %s\n' "$(node_dir 1)/sock" | inside sh -c "cat >/etc/mysql/mariadb.conf.d/client.cnf"
 echo "SCRUB_OPTIONS=--duty=50" | inside sh -c "cat >/etc/default/lockstep-scrub"

@@ -1,8 +1,8 @@
 # A pool that hardly pauses leaves a former writer between two transactions, with and without a command.
-# shellcheck shell=bash source=test/cluster/keeps_writer.sh
-. "$(dirname "$0")/keeps_writer.sh"
-# shellcheck source=test/cluster/ctl.sh
-. "$(dirname "$0")/ctl.sh"
+# shellcheck shell=bash source=test/cluster/lib/keeps_writer.sh
+. "$(dirname "$0")/lib/keeps_writer.sh"
+# shellcheck source=test/cluster/lib/ctl.sh
+. "$(dirname "$0")/lib/ctl.sh"
 test_begin
 proxied_cluster
 
@@ -11,7 +11,7 @@ pool_follows() {
     local pool
     rm -f "$LS_WORK/ready"
     must sql 1 "DELETE FROM t.k"
-    in_space 4 /usr/bin/python3 "$LS_ROOT/test/cluster/busy_pool.py" "$LS_WORK/ready" >"$LS_WORK/pool" 9>&- &
+    in_space 4 /usr/bin/python3 "$LS_ROOT/test/cluster/monitoring/busy_pool.py" "$LS_WORK/ready" >"$LS_WORK/pool" 9>&- &
     pool=$!
     must wait_until 20 test -e "$LS_WORK/ready"
     expect "the writer moves" "${@:2}"

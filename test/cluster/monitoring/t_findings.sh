@@ -1,7 +1,7 @@
 # What status warns of is in /health and in the metrics too, and status names the real cause and the right cure.
 . "$(dirname "$0")/lib.sh"
-. "$(dirname "$0")/ctl.sh"
-. "$(dirname "$0")/scrub.sh"
+. "$(dirname "$0")/lib/ctl.sh"
+. "$(dirname "$0")/lib/scrub.sh"
 NODE_CNF=event-scheduler=ON
 without_switch
 test_begin

@@ -1,10 +1,10 @@
 # DDL that hangs on one node fails its check, and status reports a writer that refuses connections.
-# shellcheck shell=bash source=test/cluster/keeps_writer.sh
-. "$(dirname "$0")/keeps_writer.sh"
-# shellcheck source=test/cluster/doctor.sh
-. "$(dirname "$0")/doctor.sh"
+# shellcheck shell=bash source=test/cluster/lib/keeps_writer.sh
+. "$(dirname "$0")/lib/keeps_writer.sh"
+# shellcheck source=test/cluster/lib/doctor.sh
+. "$(dirname "$0")/lib/doctor.sh"
 test_begin
-must gcc -shared -fPIC -o "$LS_WORK/hold_ddl.so" "$LS_ROOT"/test/cluster/{hold_ddl,no_names}.c
+must gcc -shared -fPIC -o "$LS_WORK/hold_ddl.so" "$LS_ROOT"/test/cluster/{shims/hold_ddl,monitoring/no_names}.c
 NODE_PRELOAD=$LS_WORK/hold_ddl.so
 NODE_CNF+=$'\nskip-name-resolve=0'
 proxied_cluster

@@ -9,7 +9,7 @@ test_begin
 # shellcheck source=test/cluster/certs.sh
 . "$LS_ROOT/test/cluster/certs.sh"
 preload=${CLIENT_LIBRARY:-$LS_WORK/tls_by_default.so}
-[ -n "${CLIENT_LIBRARY:-}" ] || must gcc -shared -fPIC -o "$preload" "$LS_ROOT/test/cluster/tls_by_default.c" -lmariadb
+[ -n "${CLIENT_LIBRARY:-}" ] || must gcc -shared -fPIC -o "$preload" "$LS_ROOT/test/cluster/monitoring/tls_by_default.c" -lmariadb
 
 # answers CODE ARG...: a daemon with these arguments answers CODE; its body is kept in $LS_WORK/body.
 answers() {

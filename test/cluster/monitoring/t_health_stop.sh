@@ -4,7 +4,7 @@
 # shellcheck source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
 test_begin
-must gcc -shared -fPIC -o "$LS_WORK/hold_ddl.so" "$LS_ROOT/test/cluster/hold_ddl.c"
+must gcc -shared -fPIC -o "$LS_WORK/hold_ddl.so" "$LS_ROOT/test/cluster/shims/hold_ddl.c"
 NODE_PRELOAD=$LS_WORK/hold_ddl.so
 must with_plugin
 must cluster_start 2

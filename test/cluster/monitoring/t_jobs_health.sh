@@ -2,7 +2,7 @@
 # repeated in a way that fills the log or blocks an account. Different tokens are a note, and `admin-login --from` warns first.
 # shellcheck shell=bash disable=SC2016 # for sh
 . "$(dirname "$0")/lib.sh"
-. "$(dirname "$0")/admin.sh"
+. "$(dirname "$0")/lib/admin.sh"
 profile_without password "the nodes have Debian's accounts"
 profile_without mariabackup "the account for SST is Debian's"
 test_begin

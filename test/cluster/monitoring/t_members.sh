@@ -1,8 +1,8 @@
 # shellcheck shell=bash
 # Every node shows every member's role, lag, version and addresses, and marks what is out of date. Two nodes share a
 # name, and one name has quotes and is in Latin-1.
-# shellcheck source=test/cluster/rows.sh
-. "$(dirname "$0")/rows.sh"
+# shellcheck source=test/cluster/lib/rows.sh
+. "$(dirname "$0")/lib/rows.sh"
 test_begin
 must with_plugin
 must cluster_prepare 3

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # Members beside an arbitrator, and on a node that was voted out.
-# shellcheck source=test/cluster/rows.sh
-. "$(dirname "$0")/rows.sh"
+# shellcheck source=test/cluster/lib/rows.sh
+. "$(dirname "$0")/lib/rows.sh"
 test_begin
 must with_plugin
 must cluster_start 3

@@ -2,7 +2,7 @@
 # The cluster remembers a dead node through leader changes, SSTs and outages, and every tool names it until it returns or is
 # removed. node4 is in no other node's wsrep_cluster_address.
 . "$(dirname "$0")/lib.sh"
-. "$(dirname "$0")/ctl.sh"
+. "$(dirname "$0")/lib/ctl.sh"
 NODE_CNF=loose-plugin-wsrep-provider=ON # as MariaDB 11 has it by default
 test_begin
 must with_plugin

@@ -1,8 +1,8 @@
 # shellcheck shell=bash
 # A Galera cluster with a dead node, and with a fence.
 . "$(dirname "$0")/lib.sh"
-. "$(dirname "$0")/ctl.sh"
-. "$(dirname "$0")/missing_by_address.sh"
+. "$(dirname "$0")/lib/ctl.sh"
+. "$(dirname "$0")/monitoring/missing_by_address.sh"
 PROVIDER=/usr/lib/galera/libgalera_smm.so
 NODE_CNF=loose-plugin-wsrep-provider=ON # as MariaDB 11 has it by default
 test_begin

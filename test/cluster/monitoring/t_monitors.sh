@@ -2,8 +2,8 @@
 # /replica do, and MaxScale's rule chooses the writer. None of those programs runs here.
 # shellcheck shell=bash source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
-# shellcheck source=test/cluster/ctl.sh
-. "$(dirname "$0")/ctl.sh"
+# shellcheck source=test/cluster/lib/ctl.sh
+. "$(dirname "$0")/lib/ctl.sh"
 without_switch
 test_begin
 NODE_OPTIONS="evs.suspect_timeout=PT15S;"

@@ -4,8 +4,8 @@
 . "$(dirname "$0")/lib.sh"
 # shellcheck source=scripts/lib/browser.sh
 . "$LS_ROOT/scripts/lib/browser.sh"
-# shellcheck source=test/cluster/sst.sh
-. "$(dirname "$0")/sst.sh"
+# shellcheck source=test/cluster/lib/sst.sh
+. "$(dirname "$0")/lib/sst.sh"
 test_begin
 must with_plugin
 must spaces_make 5

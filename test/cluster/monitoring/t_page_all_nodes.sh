@@ -5,8 +5,8 @@
 . "$(dirname "$0")/lib.sh"
 # shellcheck source=scripts/lib/browser.sh
 . "$LS_ROOT/scripts/lib/browser.sh"
-# shellcheck source=test/cluster/ctl.sh
-. "$(dirname "$0")/ctl.sh"
+# shellcheck source=test/cluster/lib/ctl.sh
+. "$(dirname "$0")/lib/ctl.sh"
 LS_OWN_PORTS=yes
 test_begin
 need prometheus promtool socat

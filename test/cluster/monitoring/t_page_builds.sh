@@ -3,8 +3,8 @@
 . "$(dirname "$0")/lib.sh"
 # shellcheck source=scripts/lib/browser.sh
 . "$LS_ROOT/scripts/lib/browser.sh"
-# shellcheck source=test/cluster/ahead.sh
-. "$(dirname "$0")/ahead.sh"
+# shellcheck source=test/cluster/lib/ahead.sh
+. "$(dirname "$0")/lib/ahead.sh"
 ahead_begin
 must spaces_make 3
 must cluster_start 2

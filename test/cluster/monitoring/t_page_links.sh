@@ -4,8 +4,8 @@
 . "$(dirname "$0")/lib.sh"
 # shellcheck source=scripts/lib/browser.sh
 . "$LS_ROOT/scripts/lib/browser.sh"
-# shellcheck source=test/cluster/ctl.sh
-. "$(dirname "$0")/ctl.sh"
+# shellcheck source=test/cluster/lib/ctl.sh
+. "$(dirname "$0")/lib/ctl.sh"
 test_begin
 need haproxy
 must with_plugin

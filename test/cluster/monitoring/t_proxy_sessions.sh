@@ -1,11 +1,11 @@
 # The printed HAProxy file closes no session when the proxy gets another node or is full. With --proxy-protocol, accounts are
 # bound to the clients' hosts, and planned work still closes the pool between transactions.
-# shellcheck shell=bash source=test/cluster/keeps_writer.sh
-. "$(dirname "$0")/keeps_writer.sh"
-# shellcheck source=test/cluster/ctl.sh
-. "$(dirname "$0")/ctl.sh"
-# shellcheck source=test/cluster/planned.sh
-. "$(dirname "$0")/planned.sh"
+# shellcheck shell=bash source=test/cluster/lib/keeps_writer.sh
+. "$(dirname "$0")/lib/keeps_writer.sh"
+# shellcheck source=test/cluster/lib/ctl.sh
+. "$(dirname "$0")/lib/ctl.sh"
+# shellcheck source=test/cluster/lib/planned.sh
+. "$(dirname "$0")/lib/planned.sh"
 test_begin
 need socat
 proxied_cluster
@@ -34,7 +34,7 @@ must space_deafen 1 4
 must wait_until 40 uses 2
 # An earlier connection of this test may still hold a place on the write port.
 expect_same "each port takes its clients, and none is closed" "100 100 0" \
-    "$(in_space 4 /usr/bin/python3 "$LS_ROOT/test/cluster/full_proxy.py" | sed 's/^99 /100 /')"
+    "$(in_space 4 /usr/bin/python3 "$LS_ROOT/test/cluster/monitoring/full_proxy.py" | sed 's/^99 /100 /')"
 must space_heal 1
 must wait_until 20 routes_only_to 1
 touch "$LS_WORK/enough"

@@ -1,7 +1,7 @@
 # What an operator sees when things are down: the health port of a node that waits for quorum, `status` on an arbitrator
 # and on a stopped node, and a status plugin whose port is taken.
 . "$(dirname "$0")/lib.sh"
-. "$(dirname "$0")/ctl.sh"
+. "$(dirname "$0")/lib/ctl.sh"
 LS_OWN_PORTS=yes
 LS_NET=10.0.0
 NODE_CNF="loose_lockstep_health_port=9200

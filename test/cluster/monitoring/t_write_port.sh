@@ -1,12 +1,12 @@
 # The write port leads to one node after a pause, a switchover, a restart and a reload, and readers notice none of the moves.
-# shellcheck shell=bash source=test/cluster/keeps_writer.sh
-. "$(dirname "$0")/keeps_writer.sh"
-# shellcheck source=test/cluster/ctl.sh
-. "$(dirname "$0")/ctl.sh"
-# shellcheck source=test/cluster/planned.sh
-. "$(dirname "$0")/planned.sh"
+# shellcheck shell=bash source=test/cluster/lib/keeps_writer.sh
+. "$(dirname "$0")/lib/keeps_writer.sh"
+# shellcheck source=test/cluster/lib/ctl.sh
+. "$(dirname "$0")/lib/ctl.sh"
+# shellcheck source=test/cluster/lib/planned.sh
+. "$(dirname "$0")/lib/planned.sh"
 test_begin
-must gcc -shared -fPIC -o "$LS_WORK/preload.so" "$LS_ROOT"/test/cluster/{host_names,slow_atan}.c -lm
+must gcc -shared -fPIC -o "$LS_WORK/preload.so" "$LS_ROOT"/test/cluster/{monitoring/host_names,shims/slow_atan}.c -lm
 NODE_PRELOAD=$LS_WORK/preload.so
 NODE_OPTIONS+="ddl.build_min_size=0;"
 proxied_cluster

@@ -1,8 +1,8 @@
 # At most one server says that it is the writer, at every moment, while writers are cut off, stopped, killed,
 # deaf and taken out; and soon there is one again. Each server's endpoint is asked all the time from beside it.
 . "$(dirname "$0")/lib.sh"
-# shellcheck source=test/cluster/one_writer.sh
-. "$(dirname "$0")/one_writer.sh"
+# shellcheck source=test/cluster/lib/one_writer.sh
+. "$(dirname "$0")/lib/one_writer.sh"
 test_begin
 must with_plugin
 must spaces_make 3

@@ -1,6 +1,6 @@
 # The backlog behind large transactions is bounded, and a writer without a successor that can commit stays the writer.
-# shellcheck shell=bash source=test/cluster/keeps_writer.sh
-. "$(dirname "$0")/keeps_writer.sh"
+# shellcheck shell=bash source=test/cluster/lib/keeps_writer.sh
+. "$(dirname "$0")/lib/keeps_writer.sh"
 test_begin
 proxied_cluster
 batches() { sql 1 "SELECT MIN(n) FROM t.big"; }

@@ -1,8 +1,8 @@
 # A lock that follows the writer moves it later each time, and status warns. A slow disk moves it once.
-# shellcheck shell=bash source=test/cluster/keeps_writer.sh
-. "$(dirname "$0")/keeps_writer.sh"
-# shellcheck source=test/cluster/ctl.sh
-. "$(dirname "$0")/ctl.sh"
+# shellcheck shell=bash source=test/cluster/lib/keeps_writer.sh
+. "$(dirname "$0")/lib/keeps_writer.sh"
+# shellcheck source=test/cluster/lib/ctl.sh
+. "$(dirname "$0")/lib/ctl.sh"
 test_begin
 must gcc -shared -fPIC -o "$LS_WORK/lag_sync.so" "$LS_ROOT/test/cluster/lag_sync.c"
 NODE_PRELOAD=$LS_WORK/lag_sync.so

@@ -1,8 +1,8 @@
 # The writer stays for a job that locks tables through the proxy, and for a large transaction of another node.
-# shellcheck shell=bash source=test/cluster/keeps_writer.sh
-. "$(dirname "$0")/keeps_writer.sh"
-# shellcheck source=test/cluster/ctl.sh
-. "$(dirname "$0")/ctl.sh"
+# shellcheck shell=bash source=test/cluster/lib/keeps_writer.sh
+. "$(dirname "$0")/lib/keeps_writer.sh"
+# shellcheck source=test/cluster/lib/ctl.sh
+. "$(dirname "$0")/lib/ctl.sh"
 test_begin
 proxied_cluster
 moves=$(writer_moves 2)

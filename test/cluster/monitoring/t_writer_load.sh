@@ -1,6 +1,6 @@
 # A busy job on another node takes leadership there, but neither the writer nor its sessions. Nor does mariadb-backup on the writer.
-# shellcheck shell=bash source=test/cluster/keeps_writer.sh
-. "$(dirname "$0")/keeps_writer.sh"
+# shellcheck shell=bash source=test/cluster/lib/keeps_writer.sh
+. "$(dirname "$0")/lib/keeps_writer.sh"
 test_begin
 need mariadb-backup
 proxied_cluster

@@ -1,7 +1,7 @@
 # A writer that applies a job of another node more slowly than that node commits it paces the job, and keeps its role and its sessions.
 # Once it is not the writer any more, it leaves flow control as any slow node does.
-# shellcheck shell=bash source=test/cluster/keeps_writer.sh
-. "$(dirname "$0")/keeps_writer.sh"
+# shellcheck shell=bash source=test/cluster/lib/keeps_writer.sh
+. "$(dirname "$0")/lib/keeps_writer.sh"
 NODE_OPTIONS="fc.time_limit=PT2S;"
 test_begin
 proxied_cluster

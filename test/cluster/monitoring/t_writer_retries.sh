@@ -1,8 +1,8 @@
 # The writer also moves if its clients never wait for long: they time out and try again, or a global setting keeps them from writing.
-# shellcheck shell=bash source=test/cluster/keeps_writer.sh
-. "$(dirname "$0")/keeps_writer.sh"
-# shellcheck source=test/cluster/ctl.sh
-. "$(dirname "$0")/ctl.sh"
+# shellcheck shell=bash source=test/cluster/lib/keeps_writer.sh
+. "$(dirname "$0")/lib/keeps_writer.sh"
+# shellcheck source=test/cluster/lib/ctl.sh
+. "$(dirname "$0")/lib/ctl.sh"
 test_begin
 proxied_cluster
 moved() { health_is 2 /writer 200 || health_is 3 /writer 200; }

@@ -1,8 +1,8 @@
 # Behind HAProxy the application keeps a writer: during DDL that ends last on the writer, a large transaction, and a dump's lock.
-# shellcheck shell=bash source=test/cluster/keeps_writer.sh
-. "$(dirname "$0")/keeps_writer.sh"
+# shellcheck shell=bash source=test/cluster/lib/keeps_writer.sh
+. "$(dirname "$0")/lib/keeps_writer.sh"
 test_begin
-must gcc -shared -fPIC -o "$LS_WORK/hold_ddl.so" "$LS_ROOT/test/cluster/hold_ddl.c"
+must gcc -shared -fPIC -o "$LS_WORK/hold_ddl.so" "$LS_ROOT/test/cluster/shims/hold_ddl.c"
 NODE_PRELOAD=$LS_WORK/hold_ddl.so
 proxied_cluster
 

@@ -1,6 +1,6 @@
 # Short locks, backups and a change of leader move no writer, and HAProxy closes no session for them.
-# shellcheck shell=bash source=test/cluster/keeps_writer.sh
-. "$(dirname "$0")/keeps_writer.sh"
+# shellcheck shell=bash source=test/cluster/lib/keeps_writer.sh
+. "$(dirname "$0")/lib/keeps_writer.sh"
 test_begin
 proxied_cluster
 moves=$(writer_moves 2)

@@ -1,8 +1,8 @@
 # A proxy that cannot reach the writer gets another one, and status names the node that no proxy checks.
-# shellcheck shell=bash source=test/cluster/keeps_writer.sh
-. "$(dirname "$0")/keeps_writer.sh"
-# shellcheck source=test/cluster/ctl.sh
-. "$(dirname "$0")/ctl.sh"
+# shellcheck shell=bash source=test/cluster/lib/keeps_writer.sh
+. "$(dirname "$0")/lib/keeps_writer.sh"
+# shellcheck source=test/cluster/lib/ctl.sh
+. "$(dirname "$0")/lib/ctl.sh"
 test_begin
 proxied_cluster
 for i in 1 2 3; do expect "node$i is checked" wait_until 10 shows $i lockstep_proxy_checked ON; done

@@ -1,7 +1,7 @@
 # Any two of three nodes serve with every commit, whichever failed first. A node with an emptied disk has no vote from before.
 # shellcheck shell=bash source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
-. "$(dirname "$0")/ctl.sh"
+. "$(dirname "$0")/lib/ctl.sh"
 test_begin
 must with_plugin
 must cluster_start 3

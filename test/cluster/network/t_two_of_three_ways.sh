@@ -1,6 +1,6 @@
 # Two of three nodes go down in every order and manner. One of them returns, by IST or by SST, and the two commit.
-# shellcheck shell=bash source=test/cluster/start.sh
-. "$(dirname "$0")/start.sh"
+# shellcheck shell=bash source=test/cluster/lib/start.sh
+. "$(dirname "$0")/lib/start.sh"
 test_begin
 must with_plugin
 must cluster_start 3

@@ -2,8 +2,8 @@
 # A replica serves current reads and takes no write, and the voters wait for it nowhere while it is locked or stopped.
 # shellcheck source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
-# shellcheck source=test/cluster/roles.sh
-. "$(dirname "$0")/roles.sh"
+# shellcheck source=test/cluster/lib/roles.sh
+. "$(dirname "$0")/lib/roles.sh"
 test_begin
 NODE_OPTIONS="ack.level=applied;fc.time_limit=PT0S;gcs.fc_limit=4;"
 must replicas_start 2 3

@@ -2,12 +2,12 @@
 # lockstepctl alter waits for no replica by any method, and the replica makes the changes when it comes to them.
 # shellcheck source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
-# shellcheck source=test/cluster/ctl.sh
-. "$(dirname "$0")/ctl.sh"
-# shellcheck source=test/cluster/alter.sh
-. "$(dirname "$0")/alter.sh"
-# shellcheck source=test/cluster/roles.sh
-. "$(dirname "$0")/roles.sh"
+# shellcheck source=test/cluster/lib/ctl.sh
+. "$(dirname "$0")/lib/ctl.sh"
+# shellcheck source=test/cluster/lib/alter.sh
+. "$(dirname "$0")/lib/alter.sh"
+# shellcheck source=test/cluster/lib/roles.sh
+. "$(dirname "$0")/lib/roles.sh"
 test_begin
 NODE_OPTIONS="evs.suspect_timeout=PT300S;evs.inactive_timeout=PT300S;" # a stopped replica stays a member
 must replicas_start 2 3

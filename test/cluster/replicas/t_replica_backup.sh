@@ -1,6 +1,6 @@
 # The scheduled backup and its test are left to a replica, and work there while the voters write.
-. "$(dirname "$0")/verify.sh"
-. "$(dirname "$0")/backup.sh"
+. "$(dirname "$0")/lib/verify.sh"
+. "$(dirname "$0")/lib/backup.sh"
 . "$LS_ROOT/scripts/lib/replicas.sh"
 test_begin
 must with_plugin

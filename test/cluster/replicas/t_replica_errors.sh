@@ -1,9 +1,9 @@
 # shellcheck shell=bash
 # Two replicas do not outvote one voter: not on a row, a hidden error or a definition. A replica that differs aborts for an SST.
-# shellcheck source=test/cluster/digests.sh
-. "$(dirname "$0")/digests.sh"
-# shellcheck source=test/cluster/roles.sh
-. "$(dirname "$0")/roles.sh"
+# shellcheck source=test/cluster/lib/digests.sh
+. "$(dirname "$0")/lib/digests.sh"
+# shellcheck source=test/cluster/lib/roles.sh
+. "$(dirname "$0")/lib/roles.sh"
 test_begin
 must replicas_start 1 3
 must sql 1 "CREATE DATABASE t; CREATE TABLE t.r (id INT PRIMARY KEY, v INT); INSERT INTO t.r VALUES (1, 0), (2, 0);

@@ -1,7 +1,7 @@
 # Two replicas in a second site: one SST crosses the link, traffic is compressed, and the lag is true when idle, behind and cut off.
 # No route that means "takes writes" accepts a replica.
 . "$(dirname "$0")/lib.sh"
-. "$(dirname "$0")/ctl.sh"
+. "$(dirname "$0")/lib/ctl.sh"
 . "$LS_ROOT/scripts/lib/replicas.sh"
 test_begin
 must with_plugin

@@ -1,6 +1,6 @@
 # The HAProxy example for replicas, and the live page, with three voters and a replica that is cut off and returns.
 . "$(dirname "$0")/lib.sh"
-. "$(dirname "$0")/ctl.sh"
+. "$(dirname "$0")/lib/ctl.sh"
 . "$LS_ROOT/scripts/lib/replicas.sh"
 . "$LS_ROOT/scripts/lib/browser.sh"
 LS_OWN_PORTS=yes

@@ -2,8 +2,8 @@
 # Behind a thin link a replica holds back neither large commits, the certification index nor the leader's log. It then returns by SST.
 # shellcheck source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
-# shellcheck source=test/cluster/roles.sh
-. "$(dirname "$0")/roles.sh"
+# shellcheck source=test/cluster/lib/roles.sh
+. "$(dirname "$0")/lib/roles.sh"
 profile_without schema "its load and its checks would cross the thin link"
 test_begin
 must spaces_make 3

@@ -1,5 +1,5 @@
 # verify, repair and the scrub cover a far replica. No pause of the voters waits for it, and none of them stalls when it is gone.
-. "$(dirname "$0")/scrub.sh"
+. "$(dirname "$0")/lib/scrub.sh"
 . "$LS_ROOT/scripts/lib/replicas.sh"
 test_begin
 must with_plugin

@@ -2,7 +2,7 @@
 # A switchover between two sites loses nothing. After a takeover the old site stops writing when it meets the new one,
 # and its own commits are discarded only by name.
 FIRST=1 STANDBY=2 NODE_OPTIONS="evs.suspect_timeout=PT2S"
-. "$(dirname "$0")/site.sh"
+. "$(dirname "$0")/replicas/site.sh"
 without_switch
 test_begin
 must spaces_make 2

@@ -2,7 +2,7 @@
 # A takeover is called off as the messages say, before the sites have met and after it, and no acknowledged row is lost.
 # The time that `recover` promises is a bound, and two of these commands at once make one takeover.
 FIRST="1 2" STANDBY="3 4"
-. "$(dirname "$0")/site.sh"
+. "$(dirname "$0")/replicas/site.sh"
 # stored NODE ARG...: lockstepctl with the node's option file, for its write-set log.
 stored() {
     in_space "$1" "$(ctl_program)" --defaults-file="$(node_dir "$1")/my.cnf" --user=app --socket="$(node_dir "$1")/sock" "${@:2}" </dev/null
@@ -17,7 +17,7 @@ repeat_on() {
 }
 # recover_held NODE: the link fails, and `recover` there is frozen before it takes over. recover_ends CODE lets it go on.
 recover_held() {
-    gcc -shared -fPIC -o "$LS_WORK/stop_before.so" "$LS_ROOT/test/cluster/stop_before.c" && spaces_split 3 4 &&
+    gcc -shared -fPIC -o "$LS_WORK/stop_before.so" "$LS_ROOT/test/cluster/shims/stop_before.c" && spaces_split 3 4 &&
         wait_until 60 not_primary "$1" && wait_until 60 not_primary $(($1 + 1)) || return 1
     LD_PRELOAD=$(tool_preload "$LS_WORK/stop_before.so") STOP_BEFORE=take_over STOP_COUNT=1 into_space "$1" "$(ctl_program)" \
         --no-defaults --user=app --socket="$(node_dir "$1")/sock" recover --yes </dev/null >"$LS_WORK/held.out" 2>&1 9>&- &

@@ -2,7 +2,7 @@
 # A switchover between sites that are 80 ms apart, under writes on all nodes: no client is left in doubt, /writer moves,
 # and a reporting replica stays one. It prints how long the writes stopped.
 FIRST="1 2 3" STANDBY="4 5 6"
-. "$(dirname "$0")/site.sh"
+. "$(dirname "$0")/replicas/site.sh"
 test_begin
 ways=()
 for i in 1 2 3 4 5; do

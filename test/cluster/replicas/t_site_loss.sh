@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # The first site is cut off and goes on writing. The standby takes over from its most advanced node. One node of the old
 # site then reaches it, which stops that whole site for good. Every acknowledged row is in the new site or can be read.
-. "$(dirname "$0")/site.sh"
+. "$(dirname "$0")/replicas/site.sh"
 test_begin
 must spaces_make 6
 must sites_prepare

@@ -2,7 +2,7 @@
 # Both sites go down, and only the standby returns: recover works on its stopped nodes, and after a kill. The first site
 # and its arbitrator restart later, when the new site's log no longer reaches back to the takeover.
 FIRST="1 2" STANDBY="3 4"
-. "$(dirname "$0")/site.sh"
+. "$(dirname "$0")/replicas/site.sh"
 test_begin
 must spaces_make 5
 must sites_prepare

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # Two nodes of the old site are rebuilt by SST during the cut, so its commits are in their databases and not in their logs.
 FIRST="1 2" STANDBY=3
-. "$(dirname "$0")/site.sh"
+. "$(dirname "$0")/replicas/site.sh"
 test_begin
 must spaces_make 3
 must sites_prepare

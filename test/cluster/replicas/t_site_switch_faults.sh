@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # A kill or a cut before, in the middle of and after a switchover: the command finishes it when it is repeated, no
 # acknowledged row is lost, and nodes that were down get their new roles.
-. "$(dirname "$0")/site.sh"
+. "$(dirname "$0")/replicas/site.sh"
 test_begin
 must spaces_make 6
 NODE_OPTIONS="${NODE_OPTIONS:+$NODE_OPTIONS;}socket.compression=no"

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # A switchover on an idle cluster: to a site that has just frozen, and to one that has just had its SST.
 FIRST=1 STANDBY=2
-. "$(dirname "$0")/site.sh"
+. "$(dirname "$0")/replicas/site.sh"
 test_begin
 must sites_prepare
 must sites_launch

@@ -1,9 +1,9 @@
 # shellcheck shell=bash
 # The archive, the scrub and a preferred writer over a switchover; the archive and a restore after a takeover.
 FIRST=1 STANDBY=2
-. "$(dirname "$0")/site.sh"
-. "$(dirname "$0")/backup.sh"
-. "$(dirname "$0")/scrub.sh"
+. "$(dirname "$0")/replicas/site.sh"
+. "$(dirname "$0")/lib/backup.sh"
+. "$(dirname "$0")/lib/scrub.sh"
 test_begin
 must sites_prepare
 must sites_launch

@@ -3,8 +3,8 @@
 # drain a node. The printed HAProxy file keeps the distribution's user and chroot.
 # shellcheck source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
-# shellcheck source=test/cluster/ctl.sh
-. "$(dirname "$0")/ctl.sh"
+# shellcheck source=test/cluster/lib/ctl.sh
+. "$(dirname "$0")/lib/ctl.sh"
 test_begin
 need haproxy jq setpriv
 must with_plugin

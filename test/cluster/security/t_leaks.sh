@@ -3,9 +3,9 @@
 # db1 and db2 are nodes with encrypted tables, db3 is their arbitrator, and db4 is the outsider. Packets are captured in db1's namespace.
 # shellcheck source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
-. "$(dirname "$0")/ctl.sh"
-. "$(dirname "$0")/setup.sh"
-. "$(dirname "$0")/hosts.sh"
+. "$(dirname "$0")/lib/ctl.sh"
+. "$(dirname "$0")/lib/setup.sh"
+. "$(dirname "$0")/lib/hosts.sh"
 test_begin
 need openssl setpriv python3
 must hosts_make 4
@@ -21,7 +21,7 @@ as_tenant() { on 1 mariadb --user=other --password=other -Ne "$1"; }
 files_with() { on "$1" grep -rlsaiE -D skip -- "$2" /etc/mysql /etc/lockstep /var/lib /var/log /run /tmp /var/tmp || true; }
 page() { in_space 4 curl -s -m 20 "http://${LS_HOST[1]}:9200$1"; }
 
-setsid nsenter "--net=/run/netns/${LS_SPACE[1]}" python3 "$LS_ROOT/test/cluster/capture.py" "$LS_WORK/packets" 9>&- &
+setsid nsenter "--net=/run/netns/${LS_SPACE[1]}" python3 "$LS_ROOT/test/cluster/security/capture.py" "$LS_WORK/packets" 9>&- &
 LS_PID[capture]=$!
 disown $!
 must wait_until 30 test -e "$LS_WORK/packets"

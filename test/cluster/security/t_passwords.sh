@@ -5,7 +5,7 @@
 NODE_CNF+=$'\nplugin-maturity=unknown'
 test_begin
 must with_plugin
-must gcc -shared -fPIC -o "$LS_WORK/static_plugin.so" static_plugin.c
+must gcc -shared -fPIC -o "$LS_WORK/static_plugin.so" security/static_plugin.c
 NODE_PRELOAD=$LS_WORK/static_plugin.so
 UNPATCHED_NODES=2 must cluster_prepare 2
 must cp /usr/lib/mysql/plugin/{auth_ed25519,simple_password_check,password_reuse_check}.so "$LS_WORK/plugins/"

@@ -3,7 +3,7 @@
 # that a lost log gives it. Its admin login ends. With certificates of one CA, its own is refused too.
 # shellcheck source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
-. "$(dirname "$0")/ctl.sh"
+. "$(dirname "$0")/lib/ctl.sh"
 profile_without tls "the test turns TLS on by itself"
 test_begin
 # shellcheck source=test/cluster/certs.sh

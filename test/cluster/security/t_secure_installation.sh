@@ -1,7 +1,7 @@
 # mariadb-secure-installation and mariadb-upgrade leave the nodes equal, and repair changes no account by majority.
 # shellcheck shell=bash source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
-. "$(dirname "$0")/ctl.sh"
+. "$(dirname "$0")/lib/ctl.sh"
 test_begin
 must with_plugin
 must cluster_start 3

@@ -3,9 +3,9 @@
 # take the place of the joiner's script.
 # shellcheck source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
-. "$(dirname "$0")/ctl.sh"
-. "$(dirname "$0")/setup.sh"
-. "$(dirname "$0")/hosts.sh"
+. "$(dirname "$0")/lib/ctl.sh"
+. "$(dirname "$0")/lib/setup.sh"
+. "$(dirname "$0")/lib/hosts.sh"
 test_begin
 need setpriv python3 socat
 must hosts_make 2
@@ -16,7 +16,7 @@ must runs 0 1 init production
 must query 1 "CREATE DATABASE shop; CREATE TABLE shop.item (id INT PRIMARY KEY); INSERT INTO shop.item VALUES (1), (2)"
 users=()
 for i in 1 2; do
-    on $i "${NOBODY[@]}" python3 - /tmp/stop <"$LS_ROOT/test/cluster/local_user.py" >"$LS_WORK/user$i" 2>&1 &
+    on $i "${NOBODY[@]}" python3 - /tmp/stop <"$LS_ROOT/test/cluster/security/local_user.py" >"$LS_WORK/user$i" 2>&1 &
     users+=($!)
     must wait_until 30 grep -q ready "$LS_WORK/user$i"
 done

@@ -1,12 +1,12 @@
 # shellcheck shell=bash disable=SC2016 # for eval
 # With TLS between the nodes that was set up by hand, no tool sends a key, a row or a password in clear text. If a server offers no
 # TLS, the scrub leaves it out, and other commands warn. Packets are captured in node1's namespace.
-# shellcheck source=test/cluster/doctor.sh
-. "$(dirname "$0")/doctor.sh"
-. "$(dirname "$0")/scrub.sh"
+# shellcheck source=test/cluster/lib/doctor.sh
+. "$(dirname "$0")/lib/doctor.sh"
+. "$(dirname "$0")/lib/scrub.sh"
 profile_without tls "the servers must have no certificate in their option files"
 test_begin
-. "$(dirname "$0")/sst.sh"
+. "$(dirname "$0")/lib/sst.sh"
 must with_plugin
 must tls_nodes 2
 must cluster_launch
@@ -14,7 +14,7 @@ must sql 1 "CREATE DATABASE shop; USE shop; CREATE TABLE orders (k VARCHAR(40) P
     INSERT INTO orders SELECT CONCAT('marker-key-', seq), 'marker-row' FROM seq_1_to_5000"
 consult() { examine 1; }
 
-setsid nsenter "--net=/run/netns/${LS_SPACE[1]}" python3 "$LS_ROOT/test/cluster/capture.py" "$LS_WORK/packets" 9>&- &
+setsid nsenter "--net=/run/netns/${LS_SPACE[1]}" python3 "$LS_ROOT/test/cluster/security/capture.py" "$LS_WORK/packets" 9>&- &
 LS_PID[capture]=$!
 disown $!
 must wait_until 30 test -e "$LS_WORK/packets"

@@ -3,14 +3,14 @@
 # new invitation; each machine replaces its CA, interrupted and with a member down; certificates and CAs renew themselves.
 # shellcheck source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
-. "$(dirname "$0")/ctl.sh"
-. "$(dirname "$0")/setup.sh"
-. "$(dirname "$0")/hosts.sh"
-. "$(dirname "$0")/trust.sh"
+. "$(dirname "$0")/lib/ctl.sh"
+. "$(dirname "$0")/lib/setup.sh"
+. "$(dirname "$0")/lib/hosts.sh"
+. "$(dirname "$0")/lib/trust.sh"
 test_begin
 need openssl
 must hosts_make 4
-must gcc -shared -fPIC -o "$LS_WORK/kill_at.so" "$LS_ROOT/test/cluster/kill_at.c"
+must gcc -shared -fPIC -o "$LS_WORK/kill_at.so" "$LS_ROOT/test/cluster/shims/kill_at.c"
 for i in 1 2; do must on $i sh -c 'cat >/root/kill_at.so' <"$LS_WORK/kill_at.so"; done
 
 launch() { on "$1" setsid -f sh -c 'exec mariadbd --user=mysql >>/var/log/lockstep-mariadb.log 2>&1'; }

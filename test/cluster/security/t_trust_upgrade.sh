@@ -3,10 +3,10 @@
 # CAs can be replaced.
 # shellcheck source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
-. "$(dirname "$0")/ctl.sh"
-. "$(dirname "$0")/setup.sh"
-. "$(dirname "$0")/hosts.sh"
-. "$(dirname "$0")/trust.sh"
+. "$(dirname "$0")/lib/ctl.sh"
+. "$(dirname "$0")/lib/setup.sh"
+. "$(dirname "$0")/lib/hosts.sh"
+. "$(dirname "$0")/lib/trust.sh"
 without_read_wait
 test_begin
 must "$LS_ROOT/scripts/build-release" 983d4120

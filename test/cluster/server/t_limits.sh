@@ -1,7 +1,7 @@
 # The entries of docs/limits.md and docs/reference/server-faults.md, and the diverging statements of docs/reference/ddl.md, that no
 # other test shows. If a case fails because the server has been fixed, remove its entry.
-# shellcheck shell=bash source=test/cluster/streams.sh
-. "$(dirname "$0")/streams.sh"
+# shellcheck shell=bash source=test/cluster/lib/streams.sh
+. "$(dirname "$0")/lib/streams.sh"
 THREADS=1 # so that one lock holds back all that a node applies
 NODE_CNF="thread-cache-size=0"
 without_switch

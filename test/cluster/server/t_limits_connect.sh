@@ -1,6 +1,6 @@
 # DDL on a CONNECT table by an account without FILE is refused, and changes no node.
-# shellcheck shell=bash source=test/cluster/streams.sh
-. "$(dirname "$0")/streams.sh"
+# shellcheck shell=bash source=test/cluster/lib/streams.sh
+. "$(dirname "$0")/lib/streams.sh"
 test_begin
 
 # The package is only unpacked, because its option file would load the plugin into other tests' servers.

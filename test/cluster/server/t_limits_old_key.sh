@@ -1,10 +1,10 @@
 # The former key of a host that was reinstalled without `remove` admits a node until the CA is replaced (docs/limits.md).
 # shellcheck shell=bash source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
-. "$(dirname "$0")/ctl.sh"
-. "$(dirname "$0")/setup.sh"
-. "$(dirname "$0")/hosts.sh"
-. "$(dirname "$0")/trust.sh"
+. "$(dirname "$0")/lib/ctl.sh"
+. "$(dirname "$0")/lib/setup.sh"
+. "$(dirname "$0")/lib/hosts.sh"
+. "$(dirname "$0")/lib/trust.sh"
 test_begin
 must hosts_make 2
 must runs 0 1 init production

@@ -1,7 +1,7 @@
 # InnoDB's recovery can apply a redo record twice, and so double or lose a row on one node (docs/reference/server-faults.md).
 # verify and the scrub find the difference, and a rebuild mends the node.
-# shellcheck shell=bash source=test/cluster/scrub.sh
-. "$(dirname "$0")/scrub.sh"
+# shellcheck shell=bash source=test/cluster/lib/scrub.sh
+. "$(dirname "$0")/lib/scrub.sh"
 NODE_CNF="innodb-flush-log-at-trx-commit=3
 innodb-log-file-buffering=ON
 innodb-stats-persistent=OFF"
@@ -23,7 +23,7 @@ crash_repeats() {
     lsn=$(status 3 innodb_lsn_current)
     must sql 3 "INSERT INTO t.k VALUES ('$2')"
     node_kill 3
-    must "$LS_ROOT/test/cluster/repeat_redo.py" "$(node_dir 3)/data/ib_logfile0" "$lsn" "$2" "$1"
+    must "$LS_ROOT/test/cluster/server/repeat_redo.py" "$(node_dir 3)/data/ib_logfile0" "$lsn" "$2" "$1"
 }
 
 copies() { sql "$1" "SET SESSION wsrep_sync_wait = 1; SELECT SUM(k = '$2') FROM t.k"; }

@@ -2,9 +2,9 @@
 # The server and its units are the installed ones; a drop-in adds that release's step.
 # shellcheck shell=bash source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
-. "$(dirname "$0")/ctl.sh"
-. "$(dirname "$0")/setup.sh"
-. "$(dirname "$0")/hosts.sh"
+. "$(dirname "$0")/lib/ctl.sh"
+. "$(dirname "$0")/lib/setup.sh"
+. "$(dirname "$0")/lib/hosts.sh"
 test_begin
 need systemctl
 must install -D -t "$LS_WORK/installed/usr/lib/lockstep" "$LS_ROOT/scripts/service/start-mariadb"

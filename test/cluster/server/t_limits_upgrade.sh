@@ -1,6 +1,6 @@
 # A statement on accounts can deadlock with an ALTER TABLE of mariadb-upgrade. That fails, and replication goes on.
-# shellcheck shell=bash source=test/cluster/streams.sh
-. "$(dirname "$0")/streams.sh"
+# shellcheck shell=bash source=test/cluster/lib/streams.sh
+. "$(dirname "$0")/lib/streams.sh"
 test_begin
 must with_plugin
 must cluster_start 2

@@ -2,8 +2,8 @@
 # An origin refuses just the statements that a member's server cannot apply. A node that meets one in its IST leaves with its data
 # intact, and both ways that it advises bring it back.
 . "$(dirname "$0")/lib.sh"
-# shellcheck source=test/cluster/lacking.sh
-. "$(dirname "$0")/lacking.sh"
+# shellcheck source=test/cluster/server/lacking.sh
+. "$(dirname "$0")/server/lacking.sh"
 node_options "cluster.transparent=yes"
 test_begin
 must with_plugin

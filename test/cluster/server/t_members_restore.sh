@@ -1,9 +1,9 @@
 # shellcheck shell=bash
 # A restore ends with the cause before a statement that its server cannot apply, and both ways that it advises work.
 . "$(dirname "$0")/lib.sh"
-# shellcheck source=test/cluster/lacking.sh
-. "$(dirname "$0")/lacking.sh"
-. "$(dirname "$0")/backup.sh"
+# shellcheck source=test/cluster/server/lacking.sh
+. "$(dirname "$0")/server/lacking.sh"
+. "$(dirname "$0")/lib/backup.sh"
 node_options "cluster.transparent=yes"
 test_begin
 must lacking_server _ZTV23Sql_cmd_create_sequence

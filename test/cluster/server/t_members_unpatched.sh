@@ -2,8 +2,8 @@
 # Beside patched members, one with server.patches=no is only a note, and applies what they send or has it refused. With
 # cluster.transparent it refuses only what needs a hook, so a cluster of such nodes keeps its writer.
 . "$(dirname "$0")/lib.sh"
-# shellcheck source=test/cluster/lacking.sh
-. "$(dirname "$0")/lacking.sh"
+# shellcheck source=test/cluster/server/lacking.sh
+. "$(dirname "$0")/server/lacking.sh"
 node_options "ddl.build_min_size=0"
 without_switch
 test_begin

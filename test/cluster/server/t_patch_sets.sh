@@ -2,14 +2,14 @@
 # A node has each set of patches wholly or not at all. It keeps every safety check without the other two sets, and runs without
 # patches if its build lacks any part of that set, or passes a wrapper by.
 . "$(dirname "$0")/lib.sh"
-# shellcheck source=test/cluster/ctl.sh
-. "$(dirname "$0")/ctl.sh"
+# shellcheck source=test/cluster/lib/ctl.sh
+. "$(dirname "$0")/lib/ctl.sh"
 [[ ${PATCHES:-} != no ]] || test_skip "it is about the patches"
 profile_without compression "its plugin loads only into its own release"
 node_options "cluster.transparent=no"
 test_begin
 must with_plugin
-must gcc -shared -fPIC -I/usr/include/mariadb/server -o "$LS_WORK/plugins/handlerless.so" "$LS_ROOT/test/cluster/handlerless.c"
+must gcc -shared -fPIC -I/usr/include/mariadb/server -o "$LS_WORK/plugins/handlerless.so" "$LS_ROOT/test/cluster/shims/handlerless.c"
 must chmod a+rx "$LS_WORK/plugins/handlerless.so"
 must cluster_prepare 1
 must mkdir -m 755 "$LS_WORK/bin"
@@ -17,7 +17,7 @@ stock=$(command -v mariadbd)
 PATH=$LS_WORK/bin:$PATH
 unknown=--version=5.7.99 # hides the packager
 
-server_with() { node_stop 1 && "$LS_ROOT/test/cluster/other_server.py" "$stock" "$LS_WORK/bin/mariadbd" "$@"; }
+server_with() { node_stop 1 && "$LS_ROOT/test/cluster/programs/other_server.py" "$stock" "$LS_WORK/bin/mariadbd" "$@"; }
 start() { log_mark 1 && node_start 1 --wsrep-new-cluster "$@"; }
 # shows MODE REGEX: its mode, and what it lacks.
 shows() { grep -E "^$1 $2\$" <<<"$(status 1 lockstep_server_mode) $(status 1 lockstep_server_missing)"; }

@@ -4,8 +4,8 @@
 PROFILE=production PROFILE_WITHOUT='' SST=mariabackup
 # shellcheck source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
-# shellcheck source=test/cluster/ctl.sh
-. "$(dirname "$0")/ctl.sh"
+# shellcheck source=test/cluster/lib/ctl.sh
+. "$(dirname "$0")/lib/ctl.sh"
 test_begin
 must with_plugin
 must cluster_start 2

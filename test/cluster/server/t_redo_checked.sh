@@ -1,6 +1,6 @@
 # The hook redo-write runs only on a build that was checked, and redo.hook=no turns it off. Without it, status has only a note.
-# shellcheck shell=bash source=test/cluster/test_server.sh
-. "$(dirname "$0")/test_server.sh"
+# shellcheck shell=bash source=test/cluster/server/test_server.sh
+. "$(dirname "$0")/server/test_server.sh"
 profile_without compression "its plugin loads only into its own release"
 profile_without encryption "the test reads the redo log"
 NODE_CNF="innodb-flush-log-at-trx-commit=3
@@ -38,7 +38,7 @@ must tests 0 "$unpacked" --only=redo --only=durability
 must restart_unknown
 expect_same "after test-server it has, and the note is gone" "cleared." "$(buffer).$(status 1 lockstep_server_notes)"
 
-must "$LS_ROOT/test/cluster/other_server.py" "$PROVIDER" "$LS_WORK/without.so" feign ls_hook_redo_write
+must "$LS_ROOT/test/cluster/programs/other_server.py" "$PROVIDER" "$LS_WORK/without.so" feign ls_hook_redo_write
 must tests 1 "$unpacked" --only=redo --wait=5s --provider="$LS_WORK/without.so"
 must restart_unknown
 expect_same "a failed check takes it away again" stale "$(buffer)"

@@ -2,8 +2,8 @@
 # recovers every commit, also after the log has wrapped, or was reopened or resized under writers.
 # shellcheck shell=bash source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
-# shellcheck source=test/cluster/ctl.sh
-. "$(dirname "$0")/ctl.sh"
+# shellcheck source=test/cluster/lib/ctl.sh
+. "$(dirname "$0")/lib/ctl.sh"
 NODE_CNF="innodb-flush-log-at-trx-commit=3
 innodb-log-file-size=4M
 innodb-log-buffer-size=2M"

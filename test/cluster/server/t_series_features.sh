@@ -2,10 +2,10 @@
 # the session's account, foreign keys with equal names, the levels of read_only, and appliers that try again.
 # shellcheck shell=bash source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
-# shellcheck source=test/cluster/ctl.sh
-. "$(dirname "$0")/ctl.sh"
-# shellcheck source=test/cluster/backup.sh
-. "$(dirname "$0")/backup.sh"
+# shellcheck source=test/cluster/lib/ctl.sh
+. "$(dirname "$0")/lib/ctl.sh"
+# shellcheck source=test/cluster/lib/backup.sh
+. "$(dirname "$0")/lib/backup.sh"
 test_begin
 [[ $(mariadbd --no-defaults --help --verbose 2>/dev/null) = *binlog-row-event-fragment-threshold* ]] || test_skip "it needs MariaDB 12.3"
 NODE_CNF+=$'\nbinlog-row-event-fragment-threshold=1024\nwsrep-applier-retry-count=2'

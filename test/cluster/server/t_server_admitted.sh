@@ -1,8 +1,8 @@
 # shellcheck shell=bash
 # A server of an unknown series runs without patches, which is a note. test-server admits just the sets of patches that
 # hold wholly, and takes back one that fails.
-# shellcheck source=test/cluster/test_server.sh
-. "$(dirname "$0")/test_server.sh"
+# shellcheck source=test/cluster/server/test_server.sh
+. "$(dirname "$0")/server/test_server.sh"
 profile_without compression "its plugin loads only into its own release"
 test_server_begin
 IFS=.- read -r major minor patch _ < <(mariadbd --version | sed 's/.* Ver //')
@@ -30,7 +30,7 @@ expect "  and the log has no warning" eval '! log_says 1 "Warning.*(lacks intern
 
 expect "test-server admits nothing while a guarantee of safety is untested" tests 0 "$unpacked" --json --only=unpatched --only=rollback
 expect "  although the others hold" ctl_json "j['admitted'] == [] and [g['result'] for g in j['guarantees']] == ['holds', 'holds']"
-must "$LS_ROOT/test/cluster/other_server.py" "$PROVIDER" "$LS_WORK/without.so" feign ls_hook_row_search
+must "$LS_ROOT/test/cluster/programs/other_server.py" "$PROVIDER" "$LS_WORK/without.so" feign ls_hook_row_search
 expect "it succeeds although a guarantee fails" tests 0 "$unpacked" --json --provider="$LS_WORK/without.so"
 expect "  and admits all sets but that one" ctl_json "[g['name'] for g in j['guarantees'] if g['result'] != 'holds'] == ['row-search'] and
     {'rollback', 'transparent'} < set(j['admitted']) and 'single-sync' not in j['admitted']"
@@ -39,7 +39,7 @@ must restart
 expect "the node has those patches" eventually shows partial
 expect_same "  and they work" 0 "$(rolled_back_bytes)"
 
-must "$LS_ROOT/test/cluster/other_server.py" "$PROVIDER" "$LS_WORK/without.so" feign ls_hook_innodb_rollback
+must "$LS_ROOT/test/cluster/programs/other_server.py" "$PROVIDER" "$LS_WORK/without.so" feign ls_hook_innodb_rollback
 must tests 1 "$unpacked" --only=rollback --wait=10s --provider="$LS_WORK/without.so"
 must restart
 expect "a failed check takes them away" eventually shows unpatched

@@ -10,7 +10,7 @@ stock=$(command -v mariadbd)
 PATH=$LS_WORK/bin:$PATH
 
 while read -r change symbol lost; do
-    must "$LS_ROOT/test/cluster/other_server.py" "$stock" "$LS_WORK/bin/mariadbd" "$change" "$symbol"
+    must "$LS_ROOT/test/cluster/programs/other_server.py" "$stock" "$LS_WORK/bin/mariadbd" "$change" "$symbol"
     must node_start 1 --wsrep-new-cluster </dev/null
     expect "$change $symbol" grep -E "$lost" <<<"$(status 1 lockstep_server_missing)"
     expect "  and the node works" sql 1 "CREATE OR REPLACE DATABASE d; CREATE TABLE d.t (id SERIAL); ALTER TABLE d.t ADD n INT"

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # A future release is unknown, and doctor asks for test-server until all guarantees have held with it on this machine.
-# shellcheck source=test/cluster/test_server.sh
-. "$(dirname "$0")/test_server.sh"
+# shellcheck source=test/cluster/server/test_server.sh
+. "$(dirname "$0")/server/test_server.sh"
 profile_without compression "its plugin loads only into its own release"
 test_server_begin
 IFS=.- read -r major minor patch _ < <(mariadbd --version | sed 's/.* Ver //')
@@ -19,7 +19,7 @@ findings() { "$(ctl_program)" doctor --no-defaults --user=root --socket="$(node_
 expect "doctor asks for test-server" grep -q "Run .lockstepctl test-server" <<<"$(findings)"
 must tests 0 "$unpacked" --only=keys
 expect "also after one check" grep -q "is unknown: .* in full" <<<"$(findings)"
-must "$LS_ROOT/test/cluster/other_server.py" "$PROVIDER" "$LS_WORK/without.so" feign ls_hook_sync_callback
+must "$LS_ROOT/test/cluster/programs/other_server.py" "$PROVIDER" "$LS_WORK/without.so" feign ls_hook_sync_callback
 must tests 1 "$unpacked" --only=replace --provider="$LS_WORK/without.so"
 expect "it names a guarantee that has failed" grep -q "have failed with this build.*replace" <<<"$(findings)"
 expect "its advice is followed" tests 0 "$unpacked"

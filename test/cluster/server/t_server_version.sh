@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # The option version changes only what clients are told. The node still knows its server, also without the list of plugins.
-# shellcheck source=test/cluster/transparent.sh
-. "$(dirname "$0")/transparent.sh"
+# shellcheck source=test/cluster/lib/transparent.sh
+. "$(dirname "$0")/lib/transparent.sh"
 IFS=.- read -r major minor patch _ < <(mariadbd --version | sed 's/.* Ver //')
 if [ "$major" = 10 ]; then announced=5.7.44 record=mysql_upgrade_info; else announced=10.6.0 record=mariadb_upgrade_info; fi
 NODE_CNF="version=$announced-MariaDB"
@@ -27,6 +27,6 @@ must transparent_set no 1 2
 
 must node_stop 2
 must mkdir -m 755 "$LS_WORK/bin"
-must "$LS_ROOT/test/cluster/other_server.py" "$(command -v mariadbd)" "$LS_WORK/bin/mariadbd" hide mysql_mandatory_plugins mysql_optional_plugins
+must "$LS_ROOT/test/cluster/programs/other_server.py" "$(command -v mariadbd)" "$LS_WORK/bin/mariadbd" hide mysql_mandatory_plugins mysql_optional_plugins
 PATH=$LS_WORK/bin:$PATH must node_start 2
 expect_same "a server that exports no list of plugins is recognised too" ON "$(status 2 lockstep_server_tested)"

@@ -1,8 +1,8 @@
 # shellcheck shell=bash
 # lockstepctl test-server finds by behaviour that a server breaks a guarantee, although it has every symbol. It refuses what is no
 # server, and leaves nothing behind after Ctrl-C.
-# shellcheck source=test/cluster/test_server.sh
-. "$(dirname "$0")/test_server.sh"
+# shellcheck source=test/cluster/server/test_server.sh
+. "$(dirname "$0")/server/test_server.sh"
 test_server_begin
 
 must server_with stub thr_set_sync_wait_callback

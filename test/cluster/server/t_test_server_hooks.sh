@@ -1,8 +1,8 @@
 # shellcheck shell=bash
 # Each hook's check of lockstepctl test-server fails by behaviour, with a provider that only claims to have installed that hook.
 # HOOKS names some. The hooks for rollbacks also work on a server that does not export binlog_rollback.
-# shellcheck source=test/cluster/test_server.sh
-. "$(dirname "$0")/test_server.sh"
+# shellcheck source=test/cluster/server/test_server.sh
+. "$(dirname "$0")/server/test_server.sh"
 test_server_begin
 is_known_build || test_skip "the self-check would notice such a hook first"
 
@@ -10,7 +10,7 @@ must "$LS_ROOT/scripts/check-hooks" --list >"$LS_WORK/hooks"
 while read -r name function check; do
     [[ " ${HOOKS:-$name} " = *" $name "* ]] || continue
     [ "$name" != trigger-event ] || continue # no known build has its class; series_features tests it
-    must "$LS_ROOT/test/cluster/other_server.py" "$PROVIDER" "$LS_WORK/without.so" feign "$function"
+    must "$LS_ROOT/test/cluster/programs/other_server.py" "$PROVIDER" "$LS_WORK/without.so" feign "$function"
     expect "$check fails without $name" tests 1 --provider="$LS_WORK/without.so" --json --only="$check" --wait=15s </dev/null
     expect "  $(grep -o '"detail": "[^"]*"' "$LS_WORK/ctl.out")" ctl_json "j['guarantees'][0]['behaviour'] == 'fails'"
 done <"$LS_WORK/hooks"

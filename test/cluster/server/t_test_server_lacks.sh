@@ -1,8 +1,8 @@
 # shellcheck shell=bash
 # The checks of lockstepctl test-server fail by behaviour on a server that lacks their set of patches. Without the safety patches, all
 # of them fail. GUARANTEES names some.
-# shellcheck source=test/cluster/test_server.sh
-. "$(dirname "$0")/test_server.sh"
+# shellcheck source=test/cluster/server/test_server.sh
+. "$(dirname "$0")/server/test_server.sh"
 test_server_begin
 
 while read -r name symbol why; do

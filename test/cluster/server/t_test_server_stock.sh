@@ -1,8 +1,8 @@
 # shellcheck shell=bash
 # lockstepctl test-server has a check for each guarantee of the adapter, and all hold with the installed server. Without the SST
 # scripts some stay untested, which is no success.
-# shellcheck source=test/cluster/test_server.sh
-. "$(dirname "$0")/test_server.sh"
+# shellcheck source=test/cluster/server/test_server.sh
+. "$(dirname "$0")/server/test_server.sh"
 test_server_begin
 
 expect "all guarantees hold" tests 0 --json

@@ -1,7 +1,7 @@
 # With server.patches=no, writers of different keys do not conflict, a node follows SET GLOBAL, log_bin gets the setting
 # that it needs, and a power cut of all nodes loses no acknowledged commit.
-# shellcheck shell=bash source=test/cluster/digests.sh
-. "$(dirname "$0")/digests.sh"
+# shellcheck shell=bash source=test/cluster/lib/digests.sh
+. "$(dirname "$0")/lib/digests.sh"
 test_begin
 node_options "server.patches=no"
 must with_plugin

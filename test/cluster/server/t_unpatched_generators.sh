@@ -1,6 +1,6 @@
 # Short runs of the SQL generator, the races and the lifecycle test on nodes without patches, under the oracles that patched nodes have.
-# shellcheck shell=bash source=test/cluster/lifecycle.sh
-. "$(dirname "$0")/lifecycle.sh"
+# shellcheck shell=bash source=test/cluster/lib/lifecycle.sh
+. "$(dirname "$0")/lib/lifecycle.sh"
 test_begin
 export PATCHES=no
 out=${LS_LOGS:-$LS_WORK}

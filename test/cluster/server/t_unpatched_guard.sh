@@ -1,7 +1,7 @@
 # Without patches a node loads its audit plugin, and refuses the writes that would stay on it. It takes no writes without that plugin.
-# shellcheck shell=bash source=test/cluster/prevent.sh
+# shellcheck shell=bash source=test/cluster/lib/prevent.sh
 export LOCKSTEP_SERVER_PATCHES=no
-. "$(dirname "$0")/prevent.sh"
+. "$(dirname "$0")/lib/prevent.sh"
 test_begin
 must cluster_start 2
 must sql 1 "CREATE DATABASE t"

@@ -18,7 +18,7 @@ for i in 1 2 3; do
         CREATE TABLE c (i INT, FOREIGN KEY (i) REFERENCES p (i) ON DELETE CASCADE);
         INSERT INTO p (v) VALUES (NEXTVAL(s)), (2); BEGIN; INSERT INTO c VALUES (1); SAVEPOINT a; DELETE FROM p; ROLLBACK TO a; COMMIT;
         ALTER TABLE p ADD KEY (v); FLUSH TABLES WITH READ LOCK; UNLOCK TABLES"
-    "$LS_ROOT/test/cluster/server_memory.py" "$(node_pid $i)" >"$LS_WORK/memory$i" || die "cannot read the memory of node$i"
+    "$LS_ROOT/test/cluster/server/server_memory.py" "$(node_pid $i)" >"$LS_WORK/memory$i" || die "cannot read the memory of node$i"
 done
 has() { grep -q "$2" "$LS_WORK/memory$1"; }
 for part in '^digest ' '^table _ZTV10MDL_ticket' '^variable=error_handler_hook' '^engine InnoDB '; do

@@ -1,7 +1,7 @@
 # Without patches, DDL that depends on its session ends alike on all nodes, or is refused. It costs no node.
-# shellcheck shell=bash source=test/cluster/prevent.sh
+# shellcheck shell=bash source=test/cluster/lib/prevent.sh
 export LOCKSTEP_SERVER_PATCHES=no
-. "$(dirname "$0")/prevent.sh"
+. "$(dirname "$0")/lib/prevent.sh"
 test_begin
 must cluster_start 2
 must sql 1 "CREATE DATABASE t; CREATE USER plain$IDENTIFIED; GRANT ALL ON t.* TO plain"

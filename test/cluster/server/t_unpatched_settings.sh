@@ -51,7 +51,7 @@ expect_same "after a restart all nodes compute with that value" 1/1 "$(both "SEL
 after_failure() { client 1 --force --batch --skip-column-names t 2>/dev/null <<<"ALTER TABLE twice ADD id INT; $1"; }
 expect_same "failed DDL leaves its session in the node's own GTID domain" "0 0" "$(after_failure "SELECT @@gtid_domain_id, @@gtid_seq_no" | xargs)"
 expect_same "  and with its error" 1060 "$(after_failure "SHOW ERRORS" | cut -f2)"
-expect_same "  also in the binary protocol" "0 0 0 0" "$("$LS_ROOT/test/cluster/failed_prepared.py" "$(node_dir 1)/sock" "ALTER TABLE t.twice ADD id INT" | xargs)"
+expect_same "  also in the binary protocol" "0 0 0 0" "$("$LS_ROOT/test/cluster/server/failed_prepared.py" "$(node_dir 1)/sock" "ALTER TABLE t.twice ADD id INT" | xargs)"
 
 expect "a view under the sql_mode of SET STATEMENT is refused" \
     is_refused "SET STATEMENT sql_mode = ORACLE FOR CREATE VIEW joined AS SELECT CONCAT(g, NULL) c FROM twice" "SET SESSION"

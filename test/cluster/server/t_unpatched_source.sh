@@ -2,8 +2,8 @@
 # with parallel workers, and without those it takes such a statement as rows. The source, node3, is no member.
 # shellcheck shell=bash source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
-# shellcheck source=test/cluster/async_source.sh
-. "$(dirname "$0")/async_source.sh"
+# shellcheck source=test/cluster/lib/async_source.sh
+. "$(dirname "$0")/lib/async_source.sh"
 export LOCKSTEP_SERVER_PATCHES=no
 test_begin
 must cluster_start 2

@@ -6,7 +6,7 @@ NODE_OPTIONS="server.patches=yes" must cluster_start 3
 must keys_table 1 t.k
 must sql 1 "CREATE TABLE t.parent (i INT PRIMARY KEY); CREATE TABLE t.child (i INT PRIMARY KEY, p INT,
     FOREIGN KEY (p) REFERENCES t.parent (i) ON DELETE CASCADE)"
-is_patched() { "$LS_ROOT/test/cluster/server_memory.py" "$(node_pid "$1")" | grep -c provider.so | sed 's/^0$/no/; s/^[0-9]*$/yes/'; }
+is_patched() { "$LS_ROOT/test/cluster/server/server_memory.py" "$(node_pid "$1")" | grep -c provider.so | sed 's/^0$/no/; s/^[0-9]*$/yes/'; }
 step=0 loads=()
 log_mark 1 2 3
 for patches in no yes; do

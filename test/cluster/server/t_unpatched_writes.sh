@@ -2,7 +2,7 @@
 # no rolled-back row reaches another node. It does not stream.
 # shellcheck shell=bash source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
-. "$(dirname "$0")/ctl.sh"
+. "$(dirname "$0")/lib/ctl.sh"
 profile_without binlog "the nodes begin without one"
 test_begin
 node_options "server.patches=no"

@@ -1,10 +1,10 @@
 # shellcheck shell=bash disable=SC2016,SC2034 # for eval
 # A setting is changed once and reaches every node: one that is down, a replica, a joiner, and all after a crash or a full stop.
 # It can be listed and taken back.
-# shellcheck source=test/cluster/settings.sh
-. "$(dirname "$0")/settings.sh"
-# shellcheck source=test/cluster/roles.sh
-. "$(dirname "$0")/roles.sh"
+# shellcheck source=test/cluster/settings/settings.sh
+. "$(dirname "$0")/settings/settings.sh"
+# shellcheck source=test/cluster/lib/roles.sh
+. "$(dirname "$0")/lib/roles.sh"
 test_begin
 must with_plugin
 NODE_CNF+=$'\nloose-plugin-wsrep-provider=ON' # the default of MariaDB 11

@@ -1,9 +1,9 @@
 # shellcheck shell=bash disable=SC2016 # for eval, and for the backticks of a fix
 # doctor finds any variable that differs between the nodes, and verify and the scrub find time zones that a node lacks.
-# shellcheck source=test/cluster/settings.sh
-. "$(dirname "$0")/settings.sh"
-# shellcheck source=test/cluster/scrub.sh
-. "$(dirname "$0")/scrub.sh"
+# shellcheck source=test/cluster/settings/settings.sh
+. "$(dirname "$0")/settings/settings.sh"
+# shellcheck source=test/cluster/lib/scrub.sh
+. "$(dirname "$0")/lib/scrub.sh"
 test_begin
 must with_plugin
 must cluster_prepare 3

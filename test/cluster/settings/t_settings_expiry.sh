@@ -1,8 +1,8 @@
 # shellcheck shell=bash disable=SC2016 # for eval
 # A start deletes no binary log that the cluster keeps, also if the node was away during `set`, has crashed, lacks its copy of the
 # settings, or is started without their options. Logs that have expired still go.
-# shellcheck source=test/cluster/settings.sh
-. "$(dirname "$0")/settings.sh"
+# shellcheck source=test/cluster/settings/settings.sh
+. "$(dirname "$0")/settings/settings.sh"
 test_begin
 must with_plugin
 NODE_CNF+=$'\nlog-bin=binlog\nlog-slave-updates\nexpire_logs_days=10'

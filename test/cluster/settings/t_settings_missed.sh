@@ -1,7 +1,7 @@
 # shellcheck shell=bash disable=SC2016 # for eval
 # No session works with a value that the cluster had replaced while its node was down or cut off. No value keeps a node from starting.
-# shellcheck source=test/cluster/settings.sh
-. "$(dirname "$0")/settings.sh"
+# shellcheck source=test/cluster/settings/settings.sh
+. "$(dirname "$0")/settings/settings.sh"
 test_begin
 must with_plugin
 must cluster_start 3

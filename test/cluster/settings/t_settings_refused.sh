@@ -1,7 +1,7 @@
 # shellcheck shell=bash disable=SC2016 # for eval, and for the backticks of a fix
 # A wrong or unsafe setting reaches no node, whether it is given to lockstepctl or written into the table. No secret is shown.
-# shellcheck source=test/cluster/settings.sh
-. "$(dirname "$0")/settings.sh"
+# shellcheck source=test/cluster/settings/settings.sh
+. "$(dirname "$0")/settings/settings.sh"
 test_begin
 must with_plugin
 must cluster_start 2

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # A setting that needs a restart is pending until then, and so is taking it back. A node starts with any value that is allowed.
-# shellcheck source=test/cluster/settings.sh
-. "$(dirname "$0")/settings.sh"
+# shellcheck source=test/cluster/settings/settings.sh
+. "$(dirname "$0")/settings/settings.sh"
 test_begin
 must with_plugin
 must cluster_start 2

@@ -1,10 +1,10 @@
 # shellcheck shell=bash
 # Between MariaDB 10.11 and 11.8, doctor reports only the defaults that change results, and shared settings reach both.
 # The newer server comes from the root of scripts/test-debian13.
-# shellcheck source=test/cluster/settings.sh
-. "$(dirname "$0")/settings.sh"
-# shellcheck source=test/cluster/newer_series.sh
-. "$(dirname "$0")/newer_series.sh"
+# shellcheck source=test/cluster/settings/settings.sh
+. "$(dirname "$0")/settings/settings.sh"
+# shellcheck source=test/cluster/lib/newer_series.sh
+. "$(dirname "$0")/lib/newer_series.sh"
 profile_without slow_syncs "the newer server runs on its own C library"
 test_begin
 newer_prepare

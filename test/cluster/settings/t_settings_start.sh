@@ -1,8 +1,8 @@
 # shellcheck shell=bash disable=SC2016 # for eval
 # Before its first connection, a restarted node has each variable of `lockstepctl set` as if it were in its option file.
 # So it deletes no binary log that the cluster keeps, and SSTs work. A setting that is taken back then returns to the option file's value.
-# shellcheck source=test/cluster/settings.sh
-. "$(dirname "$0")/settings.sh"
+# shellcheck source=test/cluster/settings/settings.sh
+. "$(dirname "$0")/settings/settings.sh"
 profile_without password "the list of variables is taken by init_file"
 SST=mariabackup
 test_begin
@@ -19,7 +19,7 @@ for i in 1 2; do sql $i "$all" >"$LS_WORK/before$i"; done
 mkdir "$LS_WORK/all"
 sql 1 "SELECT LOWER(variable_name), global_value, variable_type, numeric_min_value, numeric_max_value, numeric_block_size, enum_value_list
     FROM information_schema.system_variables WHERE variable_scope <> 'SESSION ONLY' AND (variable_type <> 'VARCHAR' OR global_value <> '')
-    ORDER BY 1" | python3 "$(dirname "$0")/other_values.py" >"$LS_WORK/all/lockstep-settings.dat"
+    ORDER BY 1" | python3 "$(dirname "$0")/settings/other_values.py" >"$LS_WORK/all/lockstep-settings.dat"
 mapfile -t lines < <("$(ctl_program)" --no-defaults set --start-options "$LS_WORK/all" | sed -E 's/^--loose-(plugin-)?//' |
     grep -vE '^(character_set_server|require_secure_transport|tcp_nodelay|thread_pool_size|innodb_lru_flush_size)=')
 mapfile -t settings < <(printf '%s\n' "${lines[@]}" | sed 's/^default_time_zone=/time_zone=/; s/^transaction_isolation=/tx_isolation=/')

@@ -1,7 +1,7 @@
 # A node whose applier waits for LOCK TABLES ... READ, as under a plain dump, falls behind by more than the certification
 # window. Its clients' writes wait and then succeed. Only a real conflict gets error 1213.
-# shellcheck shell=bash source=test/cluster/rows.sh
-. "$(dirname "$0")/rows.sh"
+# shellcheck shell=bash source=test/cluster/lib/rows.sh
+. "$(dirname "$0")/lib/rows.sh"
 test_begin
 must cluster_start 3
 must keys_table 1 t.k

@@ -1,8 +1,8 @@
 # A manager bootstraps one of two nodes without the arbitrator, which has the only copy of 50 commits. The arbitrator stays out,
 # also after a restart, until the operator has discarded them. One that has no such commits joins.
-# shellcheck shell=bash source=test/cluster/start.sh
-. "$(dirname "$0")/start.sh"
-. "$(dirname "$0")/ctl.sh"
+# shellcheck shell=bash source=test/cluster/lib/start.sh
+. "$(dirname "$0")/lib/start.sh"
+. "$(dirname "$0")/lib/ctl.sh"
 test_begin
 must with_plugin
 NODES=2

@@ -1,8 +1,8 @@
 # The data nodes are rebuilt as a new cluster of the same name, and the arbitrator keeps the files of the former one. It runs
 # but stays out, which every node reports, until its directory is emptied as it advises.
-# shellcheck shell=bash source=test/cluster/start.sh
-. "$(dirname "$0")/start.sh"
-. "$(dirname "$0")/ctl.sh"
+# shellcheck shell=bash source=test/cluster/lib/start.sh
+. "$(dirname "$0")/lib/start.sh"
+. "$(dirname "$0")/lib/ctl.sh"
 test_begin
 must with_plugin
 NODES=2

@@ -1,7 +1,7 @@
 # One of three servers stands still when the others commit their last write-set and lose their power. Then the one that was
 # behind is bootstrapped: what it has counts from there on. The others have a row in their databases whose commit their
 # logs do not know of, and give it up once it is named.
-. "$(dirname "$0")/start.sh"
+. "$(dirname "$0")/lib/start.sh"
 test_begin
 NODE_CNF="innodb-flush-log-at-trx-commit=3"
 must cluster_start_on_disks 3 700

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # pc.bootstrap returns an error if it forms no primary component. On a primary node it succeeds, as kolla-ansible expects.
-# shellcheck source=test/cluster/start.sh
-. "$(dirname "$0")/start.sh"
+# shellcheck source=test/cluster/lib/start.sh
+. "$(dirname "$0")/lib/start.sh"
 test_begin
 must with_plugin
 NODES=2

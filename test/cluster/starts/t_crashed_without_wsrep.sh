@@ -1,6 +1,6 @@
 # A crashed node is started with wsrep_on=OFF. The service refuses, the status plugin warns, and both name the way out.
-# shellcheck shell=bash source=test/cluster/start.sh
-. "$(dirname "$0")/start.sh"
+# shellcheck shell=bash source=test/cluster/lib/start.sh
+. "$(dirname "$0")/lib/start.sh"
 test_begin
 must with_plugin
 must cluster_start 1

@@ -1,6 +1,6 @@
 # A forced node commits and is rebooted. The other two, of which one is the tiebreaker, start before it and wait for it.
-# shellcheck shell=bash source=test/cluster/start.sh
-. "$(dirname "$0")/start.sh"
+# shellcheck shell=bash source=test/cluster/lib/start.sh
+. "$(dirname "$0")/lib/start.sh"
 test_begin
 must cluster_start 3
 must keys_table 1 t.k

@@ -1,8 +1,8 @@
 # Two of three nodes return on their volumes with new addresses and lists, as recreated containers do. Neither init nor join has
 # set them up. Each way that their log names gives the cluster its quorum back.
-# shellcheck shell=bash source=test/cluster/start.sh
-. "$(dirname "$0")/start.sh"
-. "$(dirname "$0")/ctl.sh"
+# shellcheck shell=bash source=test/cluster/lib/start.sh
+. "$(dirname "$0")/lib/start.sh"
+. "$(dirname "$0")/lib/ctl.sh"
 test_begin
 must with_plugin
 must spaces_make 9

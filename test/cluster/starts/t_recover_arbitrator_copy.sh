@@ -1,10 +1,10 @@
 # shellcheck shell=bash
 # The survivor's files were copied and it has another name, so it is taken for a copy. `recover` still keeps its plan: the
 # commits that only the arbitrator has are not lost. A plain bootstrap of a copy needs no arbitrator.
-# shellcheck source=test/cluster/start.sh
-. "$(dirname "$0")/start.sh"
-# shellcheck source=test/cluster/ctl.sh
-. "$(dirname "$0")/ctl.sh"
+# shellcheck source=test/cluster/lib/start.sh
+. "$(dirname "$0")/lib/start.sh"
+# shellcheck source=test/cluster/lib/ctl.sh
+. "$(dirname "$0")/lib/ctl.sh"
 test_begin
 must with_plugin
 NODES=2

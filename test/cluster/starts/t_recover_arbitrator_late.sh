@@ -1,10 +1,10 @@
 # shellcheck shell=bash
 # Two nodes and an arbitrator that they cannot dial. A bootstrap waits for its answer, and fails without one, unless
 # the operator has said that it is gone.
-# shellcheck source=test/cluster/start.sh
-. "$(dirname "$0")/start.sh"
-# shellcheck source=test/cluster/ctl.sh
-. "$(dirname "$0")/ctl.sh"
+# shellcheck source=test/cluster/lib/start.sh
+. "$(dirname "$0")/lib/start.sh"
+# shellcheck source=test/cluster/lib/ctl.sh
+. "$(dirname "$0")/lib/ctl.sh"
 test_begin
 must with_plugin
 NODES=2

@@ -1,8 +1,8 @@
 # All nodes are stopped, one is restored from a backup and bootstrapped, and the other two start as they are. They keep their
 # data and form no second cluster. Both ways out that they name work.
-# shellcheck shell=bash source=test/cluster/start.sh
-. "$(dirname "$0")/start.sh"
-. "$(dirname "$0")/ctl.sh"
+# shellcheck shell=bash source=test/cluster/lib/start.sh
+. "$(dirname "$0")/lib/start.sh"
+. "$(dirname "$0")/lib/ctl.sh"
 test_begin
 must with_plugin
 must cluster_start 3

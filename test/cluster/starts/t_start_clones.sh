@@ -1,7 +1,7 @@
 # The disks of two running nodes are copied to other machines, with their names. The copies form no quorum. If they also have
 # their originals' hardware addresses they do, and production's primary component does not yield to them.
-# shellcheck source=test/cluster/start.sh
-. "$(dirname "$0")/start.sh"
+# shellcheck source=test/cluster/lib/start.sh
+. "$(dirname "$0")/lib/start.sh"
 test_begin
 must spaces_make 5
 must cluster_start 3

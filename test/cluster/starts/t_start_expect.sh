@@ -1,5 +1,5 @@
 # With cluster.bootstrap_expect, empty nodes bootstrap a cluster by themselves, and never a second one (rule 41).
-. "$(dirname "$0")/start.sh"
+. "$(dirname "$0")/lib/start.sh"
 test_begin
 must cluster_prepare 4
 launch() {

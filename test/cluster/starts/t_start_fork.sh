@@ -1,8 +1,8 @@
 # shellcheck shell=bash
 # The volume of a cluster of one is cloned. Under a new name the clone forms no second primary component. Under the same name
 # it cannot be told from a node that has moved, but its history can.
-# shellcheck source=test/cluster/start.sh
-. "$(dirname "$0")/start.sh"
+# shellcheck source=test/cluster/lib/start.sh
+. "$(dirname "$0")/lib/start.sh"
 test_begin
 NODES=2
 for i in 1 2; do must node_prepare "$i" && lists "$i" "$i"; done

@@ -1,7 +1,7 @@
 # The address of a removed node stays in a list, and a staging cluster of the same name gets it. After an outage, production
 # does not join that cluster.
-# shellcheck source=test/cluster/start.sh
-. "$(dirname "$0")/start.sh"
+# shellcheck source=test/cluster/lib/start.sh
+. "$(dirname "$0")/lib/start.sh"
 test_begin
 must cluster_start 3
 must keys_table 1 t.k

@@ -1,7 +1,7 @@
 # Nodes find their cluster whatever has become of their address lists: after a removal and an edit, after an outage, and after
 # all their peers were replaced.
-# shellcheck source=test/cluster/start.sh
-. "$(dirname "$0")/start.sh"
+# shellcheck source=test/cluster/lib/start.sh
+. "$(dirname "$0")/lib/start.sh"
 test_begin
 NODES=3
 for i in 1 2 3; do must node_prepare "$i"; done

@@ -1,10 +1,10 @@
 # shellcheck shell=bash
 # Nodes of 0.6.0 and of this release cannot tell each other their epochs. A primary component is forced on one node, and the other two
 # are a quorum of the old members: they form no second one, whichever side is upgraded first.
-# shellcheck source=test/cluster/upgrades.sh
-. "$(dirname "$0")/upgrades.sh"
-# shellcheck source=test/cluster/start.sh
-. "$(dirname "$0")/start.sh"
+# shellcheck source=test/cluster/lib/upgrades.sh
+. "$(dirname "$0")/lib/upgrades.sh"
+# shellcheck source=test/cluster/lib/start.sh
+. "$(dirname "$0")/lib/start.sh"
 test_begin
 must with_plugin
 cluster_of_release 271ca7f7

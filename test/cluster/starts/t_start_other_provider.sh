@@ -1,8 +1,8 @@
 # shellcheck shell=bash
 # After a crash of all nodes, one runs under Galera for a moment. Galera's view takes the seqno of a commit that only the
 # write-set log has, so that log must not be applied to this database.
-# shellcheck source=test/cluster/start.sh
-. "$(dirname "$0")/start.sh"
+# shellcheck source=test/cluster/lib/start.sh
+. "$(dirname "$0")/lib/start.sh"
 profile_without log_key "both providers get the same options, and Galera refuses this one"
 without_read_wait
 test_begin

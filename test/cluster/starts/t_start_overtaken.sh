@@ -1,8 +1,8 @@
 # shellcheck shell=bash
 # The node that is behind is bootstrapped, and passes the others' seqnos before they return. A node that has only further views
 # joins. One that has further commits keeps them until an operator names them, after a crash too.
-# shellcheck source=test/cluster/start.sh
-. "$(dirname "$0")/start.sh"
+# shellcheck source=test/cluster/lib/start.sh
+. "$(dirname "$0")/lib/start.sh"
 test_begin
 must cluster_start 2
 must keys_table 1 t.k

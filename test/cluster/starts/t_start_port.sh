@@ -1,8 +1,8 @@
 # shellcheck shell=bash
 # puppet-galera bootstraps only when the replication port is closed on all nodes. Empty nodes that find no cluster close it
 # after pc.wait_prim_timeout, 30 s, and still join when there is one.
-# shellcheck source=test/cluster/start.sh
-. "$(dirname "$0")/start.sh"
+# shellcheck source=test/cluster/lib/start.sh
+. "$(dirname "$0")/lib/start.sh"
 test_begin
 must cluster_prepare 3
 is_open() { (: <>"/dev/tcp/$(node_host "$1")/$(node_group_port "$1")") 2>/dev/null; }

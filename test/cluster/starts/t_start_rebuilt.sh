@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # A node that an SST has rebuilt has no write-set in its log. It keeps the commits that a bootstrap has left out, and joins
 # unasked if there are none.
-. "$(dirname "$0")/start.sh"
+. "$(dirname "$0")/lib/start.sh"
 test_begin
 
 # Node 3, which has left earlier, is bootstrapped and overtakes the others.

@@ -2,8 +2,8 @@
 # The files of each released build, after a clean stop and after a crash of all nodes, start under this build without an
 # operator and without an SST. At the crash a client is writing, and one node has DDL in its log that it has not executed.
 # A crash inside an ALTER TABLE needs an SST only on the node that it has interrupted.
-# shellcheck source=test/cluster/upgrades.sh
-. "$(dirname "$0")/upgrades.sh"
+# shellcheck source=test/cluster/lib/upgrades.sh
+. "$(dirname "$0")/lib/upgrades.sh"
 profile_without log_key "the oldest release has no such option"
 # VERSION:COMMIT. 0.1.0 was released twice, with cluster formats 2 and 3.
 releases=(0.1.0:4fc6e78 0.1.0:0a71a58 0.2.0:983d4120 0.3.0:9404e66b 0.4.0:8ca7683f 0.5.0:7bb769e1 0.6.0:271ca7f7 0.7.0:e467087f 0.8.0:a5b87ebf)
@@ -14,7 +14,7 @@ mapfile -t versions < <(sed -n 's/^## \([0-9.]*\)$/\1/p' "$LS_ROOT/CHANGELOG.md"
 for version in "${versions[@]}"; do
     expect "the changelog's $version is among them" grep -qF " $version:" <<<" ${releases[*]}"
 done
-must gcc -shared -fPIC -o "$LS_WORK/hold_ddl.so" hold_ddl.c
+must gcc -shared -fPIC -o "$LS_WORK/hold_ddl.so" shims/hold_ddl.c
 NODE_PRELOAD=$LS_WORK/hold_ddl.so
 NODES=2
 

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # An empty node of cluster B gets the address of a dead node of cluster A, which has the same name and still dials there.
-# shellcheck source=test/cluster/start.sh
-. "$(dirname "$0")/start.sh"
+# shellcheck source=test/cluster/lib/start.sh
+. "$(dirname "$0")/lib/start.sh"
 test_begin
 NODES=3
 for i in 1 2 3; do must node_prepare "$i"; done

@@ -1,8 +1,8 @@
 # shellcheck shell=bash
 # A bootstrapped copy has the cluster's state UUID and a later epoch. It gets the address of a dead member, which the other
 # nodes dial after an outage. They keep their data.
-# shellcheck source=test/cluster/start.sh
-. "$(dirname "$0")/start.sh"
+# shellcheck source=test/cluster/lib/start.sh
+. "$(dirname "$0")/lib/start.sh"
 test_begin
 for i in 1 2 3 4; do must node_prepare "$i" && lists "$i" 1 2; done
 must node_start 1 --wsrep-new-cluster

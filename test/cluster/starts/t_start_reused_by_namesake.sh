@@ -1,8 +1,8 @@
 # shellcheck shell=bash
 # A crashed member's copy is bootstrapped under the same node name, as a pod of another namespace is. It gets an address that
 # the original's cluster dials after an outage, and must not pass for that member.
-# shellcheck source=test/cluster/start.sh
-. "$(dirname "$0")/start.sh"
+# shellcheck source=test/cluster/lib/start.sh
+. "$(dirname "$0")/lib/start.sh"
 test_begin
 for i in 1 2 3 4; do must node_prepare "$i" && lists "$i" 1 2; done
 must node_start 1 --wsrep-new-cluster

@@ -1,8 +1,8 @@
 # shellcheck shell=bash
 # A second cluster from a snapshot, as mariadb-operator makes it: taken under FLUSH TABLES WITH READ LOCK, and bootstrapped
 # without grastate.dat while the first cluster runs.
-# shellcheck source=test/cluster/start.sh
-. "$(dirname "$0")/start.sh"
+# shellcheck source=test/cluster/lib/start.sh
+. "$(dirname "$0")/lib/start.sh"
 test_begin
 NODE_CNF="innodb-flush-log-at-trx-commit=1"
 must cluster_start 2

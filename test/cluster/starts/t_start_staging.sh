@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # A copy of a member that lists only other hosts stays away from the original's cluster, whose addresses are in its log.
-# shellcheck source=test/cluster/start.sh
-. "$(dirname "$0")/start.sh"
+# shellcheck source=test/cluster/lib/start.sh
+. "$(dirname "$0")/lib/start.sh"
 test_begin
 must cluster_start 2
 must keys_table 1 t.k

@@ -1,7 +1,7 @@
 # A member at a new address may be a copy, and takes no part unless its list leads to the cluster. Both sides say so. In its
 # place, a member without grastate.dat finds its cluster with any list, unless that leads to another one.
-# shellcheck source=test/cluster/start.sh
-. "$(dirname "$0")/start.sh"
+# shellcheck source=test/cluster/lib/start.sh
+. "$(dirname "$0")/lib/start.sh"
 test_begin
 must cluster_start 2
 must keys_table 1 t.k

@@ -1,8 +1,8 @@
 # shellcheck shell=bash
 # The node that is behind is bootstrapped. The nodes with newer commits keep them until an operator names them: after a switch
 # from Galera by hand, and with a write-set log.
-# shellcheck source=test/cluster/start.sh
-. "$(dirname "$0")/start.sh"
+# shellcheck source=test/cluster/lib/start.sh
+. "$(dirname "$0")/lib/start.sh"
 profile_without log_key "both providers get the same options, and Galera refuses this one"
 without_read_wait
 test_begin

@@ -1,7 +1,7 @@
 # All servers die, two of three come back by themselves and go on. The third one is bootstrapped by hand
 # where it sees neither: the two keep what they have acknowledged when they meet it, and it becomes
 # one of them once it is started again and its commits are named, with their data in the place of its own.
-. "$(dirname "$0")/start.sh"
+. "$(dirname "$0")/lib/start.sh"
 test_begin
 must spaces_make 3
 must cluster_start 3

@@ -1,7 +1,7 @@
 # A node without a position is bootstrapped beside its running cluster, in each way and twice. It exits, and the other nodes
 # can be restarted in turn.
-# shellcheck source=test/cluster/start.sh
-. "$(dirname "$0")/start.sh"
+# shellcheck source=test/cluster/lib/start.sh
+. "$(dirname "$0")/lib/start.sh"
 test_begin
 must cluster_start 3
 must keys_table 1 t.k

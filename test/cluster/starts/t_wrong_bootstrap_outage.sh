@@ -1,8 +1,8 @@
 # A node that lacks commits is bootstrapped while the other nodes are down, without its position or with it. They keep their
 # data, however often they are restarted.
-# shellcheck source=test/cluster/start.sh
-. "$(dirname "$0")/start.sh"
-. "$(dirname "$0")/ctl.sh"
+# shellcheck source=test/cluster/lib/start.sh
+. "$(dirname "$0")/lib/start.sh"
+. "$(dirname "$0")/lib/ctl.sh"
 test_begin
 must cluster_start 3
 must keys_table 1 t.k

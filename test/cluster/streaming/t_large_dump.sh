@@ -2,7 +2,7 @@
 # A dump has a table above the limit of a write-set. The error says how to go on, and each of its ways loads the dump.
 # shellcheck source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
-. "$(dirname "$0")/large.sh"
+. "$(dirname "$0")/lib/large.sh"
 test_begin
 must cluster_start 2
 must large_table 1

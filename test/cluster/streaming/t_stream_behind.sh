@@ -1,8 +1,8 @@
 # shellcheck shell=bash
 # A node comes back to find that a stream was committed, and its origin has left since. The server must not be shown
 # today's members first: it would roll the stream back and skip the commit. The node's log has no view any more.
-# shellcheck source=test/cluster/streams.sh
-. "$(dirname "$0")/streams.sh"
+# shellcheck source=test/cluster/lib/streams.sh
+. "$(dirname "$0")/lib/streams.sh"
 test_begin
 must with_plugin
 must cluster_start 3

@@ -1,7 +1,7 @@
 # DDL is ordered just before the commit of a streaming transaction, and rolls it back through a table that it has not written.
 # Its client gets error 1213, no node has its rows, and all nodes stay.
-# shellcheck shell=bash source=test/cluster/streams.sh
-. "$(dirname "$0")/streams.sh"
+# shellcheck shell=bash source=test/cluster/lib/streams.sh
+. "$(dirname "$0")/lib/streams.sh"
 THREADS=1
 test_begin
 must with_plugin

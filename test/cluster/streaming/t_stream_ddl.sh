@@ -1,8 +1,8 @@
 # shellcheck shell=bash
 # DDL aborts an idle streaming transaction that has only read its table, and so on its origin alone. The other nodes must
 # not keep its locks until its client comes back.
-# shellcheck source=test/cluster/streams.sh
-. "$(dirname "$0")/streams.sh"
+# shellcheck source=test/cluster/lib/streams.sh
+. "$(dirname "$0")/lib/streams.sh"
 test_begin
 must cluster_start 2
 must streams_table

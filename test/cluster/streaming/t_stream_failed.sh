@@ -1,7 +1,7 @@
 # A statement that fails in a streaming transaction leaves nothing on any node, whatever has sent its rows and whatever ends it.
 # Node 1 has no binary log and node 2 has one, because the server keeps row events differently.
-# shellcheck shell=bash source=test/cluster/streams.sh
-. "$(dirname "$0")/streams.sh"
+# shellcheck shell=bash source=test/cluster/lib/streams.sh
+. "$(dirname "$0")/lib/streams.sh"
 test_begin
 must cluster_prepare 2
 NODE_CNF="$NODE_CNF

@@ -1,7 +1,7 @@
 # An applier that scans a table without a key for one stream would wait for ever for the rows of another. One of the two gets error 1213
 # instead, wherever they run. Streams that do not meet in that way commit.
-# shellcheck shell=bash source=test/cluster/streams.sh
-. "$(dirname "$0")/streams.sh"
+# shellcheck shell=bash source=test/cluster/lib/streams.sh
+. "$(dirname "$0")/lib/streams.sh"
 test_begin
 must cluster_start 3
 must streams_table

@@ -1,7 +1,7 @@
 # An open stream whose keys miss a conflict claims the tables concerned, whatever their names, and no others. The other write gets
 # error 1213 from certification, and all nodes stay.
-# shellcheck shell=bash source=test/cluster/streams.sh
-. "$(dirname "$0")/streams.sh"
+# shellcheck shell=bash source=test/cluster/lib/streams.sh
+. "$(dirname "$0")/lib/streams.sh"
 test_begin
 must cluster_prepare 2
 must node_start 1 --wsrep-new-cluster

@@ -1,8 +1,8 @@
 # shellcheck shell=bash
 # A node keeps its UUID over a restart. The view that readmits it ends its streams and no others, although its members
 # are those of the view before, and the node's transaction ids may then begin again.
-# shellcheck source=test/cluster/streams.sh
-. "$(dirname "$0")/streams.sh"
+# shellcheck source=test/cluster/lib/streams.sh
+. "$(dirname "$0")/lib/streams.sh"
 test_begin
 NODE_OPTIONS="evs.suspect_timeout=PT60S;evs.inactive_timeout=PT90S;"
 must spaces_make 3

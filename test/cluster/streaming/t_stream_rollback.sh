@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # ROLLBACK returns before its rollback fragment is ordered. A causal read that follows on the same node must not overtake it.
-# shellcheck source=test/cluster/streams.sh
-. "$(dirname "$0")/streams.sh"
+# shellcheck source=test/cluster/lib/streams.sh
+. "$(dirname "$0")/lib/streams.sh"
 test_begin
 must cluster_start 3
 must streams_table

@@ -1,6 +1,6 @@
 # A fragment fails certification inside a function or trigger. The whole transaction is rolled back, on its own node too.
-# shellcheck shell=bash source=test/cluster/streams.sh
-. "$(dirname "$0")/streams.sh"
+# shellcheck shell=bash source=test/cluster/lib/streams.sh
+. "$(dirname "$0")/lib/streams.sh"
 THREADS=1
 without_switch
 test_begin

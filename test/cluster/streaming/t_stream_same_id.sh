@@ -1,10 +1,10 @@
 # shellcheck shell=bash
 # Transaction ids are query ids, so a stream of node2 can have the id of a transaction on node1. DDL must end that stream
 # on node1 whatever the local transaction is doing, and leave the local one alone.
-# shellcheck source=test/cluster/streams.sh
-. "$(dirname "$0")/streams.sh"
-# shellcheck source=test/cluster/digests.sh
-. "$(dirname "$0")/digests.sh"
+# shellcheck source=test/cluster/lib/streams.sh
+. "$(dirname "$0")/lib/streams.sh"
+# shellcheck source=test/cluster/lib/digests.sh
+. "$(dirname "$0")/lib/digests.sh"
 test_begin
 must with_plugin
 must cluster_start 2

@@ -1,7 +1,7 @@
 # NEXTVAL sends a fragment while it holds its sequence, which an earlier write-set of another node needs. The stream gets error 1213, and
 # its node goes on. A stream that only waits for other work commits.
-# shellcheck shell=bash source=test/cluster/streams.sh
-. "$(dirname "$0")/streams.sh"
+# shellcheck shell=bash source=test/cluster/lib/streams.sh
+. "$(dirname "$0")/lib/streams.sh"
 THREADS=1
 without_switch
 test_begin

@@ -1,8 +1,8 @@
 # shellcheck shell=bash
 # The origin of a streaming transaction loses the primary component. A commit fragment in flight waits for its fate,
 # and is whole or absent on every node; a rollback that cannot be sent still frees the rows everywhere.
-# shellcheck source=test/cluster/streams.sh
-. "$(dirname "$0")/streams.sh"
+# shellcheck source=test/cluster/lib/streams.sh
+. "$(dirname "$0")/lib/streams.sh"
 test_begin
 NODE_OPTIONS="evs.suspect_timeout=PT3S;"
 must spaces_make 3

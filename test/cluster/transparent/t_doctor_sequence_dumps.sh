@@ -1,7 +1,7 @@
 # shellcheck shell=bash disable=SC2016 # backticks are doctor's
 # doctor warns that a default dump of a sequence fails without patches. With its advice the dump works, and loads again.
-# shellcheck source=test/cluster/doctor.sh
-. "$(dirname "$0")/doctor.sh"
+# shellcheck source=test/cluster/lib/doctor.sh
+. "$(dirname "$0")/lib/doctor.sh"
 profile_without schema "it has sequences"
 node_options server.patches=no
 test_begin

@@ -1,7 +1,7 @@
 # shellcheck shell=bash disable=SC2016 # backticks are doctor's
 # doctor names the step of ids and what else needs cluster.transparent, and its advice works.
-# shellcheck source=test/cluster/doctor.sh
-. "$(dirname "$0")/doctor.sh"
+# shellcheck source=test/cluster/lib/doctor.sh
+. "$(dirname "$0")/lib/doctor.sh"
 profile_without schema "it has a sequence and an event"
 without_switch
 test_begin

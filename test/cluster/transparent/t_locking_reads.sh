@@ -5,7 +5,7 @@
 test_begin
 needs_patches "cluster.transparent"
 must cluster_start 2
-cases() { "$LS_ROOT/test/cluster/locking_reads.py" "$1" "$(node_dir 1)/sock" "$(node_dir 2)/sock"; }
+cases() { "$LS_ROOT/test/cluster/transparent/locking_reads.py" "$1" "$(node_dir 1)/sock" "$(node_dir 2)/sock"; }
 
 expect "locks of one row conflict, however it is read, and those of different rows do not" cases forms
 expect "the moment of the lock counts, and a transaction that only reads sends nothing" cases moments

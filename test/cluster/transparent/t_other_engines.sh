@@ -1,9 +1,9 @@
 # shellcheck shell=bash
 # cluster.other_engines is one setting of the cluster, with or without cluster.transparent, and outlasts restarts and restores.
-# shellcheck source=test/cluster/transparent.sh
-. "$(dirname "$0")/transparent.sh"
-# shellcheck source=test/cluster/backup.sh
-. "$(dirname "$0")/backup.sh"
+# shellcheck source=test/cluster/lib/transparent.sh
+. "$(dirname "$0")/lib/transparent.sh"
+# shellcheck source=test/cluster/lib/backup.sh
+. "$(dirname "$0")/lib/backup.sh"
 without_switch
 test_begin
 [ "${PATCHES:-}" != no ] || test_skip "a node without patches has no cluster.transparent"

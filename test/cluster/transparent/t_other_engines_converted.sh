@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # A converted table has the indexes and column types of the engine that it asked for.
-# shellcheck source=test/cluster/transparent.sh
-. "$(dirname "$0")/transparent.sh"
+# shellcheck source=test/cluster/lib/transparent.sh
+. "$(dirname "$0")/lib/transparent.sh"
 test_begin
 must with_plugin
 must cluster_start 2

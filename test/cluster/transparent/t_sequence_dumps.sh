@@ -1,7 +1,7 @@
 # A default mariadb-dump of a database with a sequence works and loads again, also if a column's default draws from it.
 # The session replicates its writes after such a lock, however that has ended.
-# shellcheck shell=bash source=test/cluster/doctor.sh
-. "$(dirname "$0")/doctor.sh"
+# shellcheck shell=bash source=test/cluster/lib/doctor.sh
+. "$(dirname "$0")/lib/doctor.sh"
 [ "${PATCHES:-}" != no ] || test_skip "a node without patches refuses the lock"
 test_begin
 must with_plugin

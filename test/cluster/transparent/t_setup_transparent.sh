@@ -2,9 +2,9 @@
 # init turns cluster.transparent on, and a node that joins follows the cluster. So does init over a restore.
 # shellcheck source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
-. "$(dirname "$0")/ctl.sh"
-. "$(dirname "$0")/hosts.sh"
-. "$(dirname "$0")/setup.sh"
+. "$(dirname "$0")/lib/ctl.sh"
+. "$(dirname "$0")/lib/hosts.sh"
+. "$(dirname "$0")/lib/setup.sh"
 test_begin
 mkdir "$LS_WORK/srv"
 must hosts_make 3

@@ -2,9 +2,9 @@
 # On a server without patches, init --transparent makes the cluster with the switch off, and does not report success.
 # shellcheck source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
-. "$(dirname "$0")/ctl.sh"
-. "$(dirname "$0")/hosts.sh"
-. "$(dirname "$0")/setup.sh"
+. "$(dirname "$0")/lib/ctl.sh"
+. "$(dirname "$0")/lib/hosts.sh"
+. "$(dirname "$0")/lib/setup.sh"
 test_begin
 must hosts_make 1
 must on 1 sh -c "printf '[mysqld]\nwsrep_provider_options=\"server.patches=no\"\n' >/etc/mysql/mariadb.conf.d/55-own.cnf"

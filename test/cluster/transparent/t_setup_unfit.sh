@@ -2,13 +2,13 @@
 # init and join set up a machine whose build of MariaDB the patches do not fit, and its node takes writes.
 # shellcheck source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
-. "$(dirname "$0")/ctl.sh"
-. "$(dirname "$0")/hosts.sh"
-. "$(dirname "$0")/setup.sh"
+. "$(dirname "$0")/lib/ctl.sh"
+. "$(dirname "$0")/lib/hosts.sh"
+. "$(dirname "$0")/lib/setup.sh"
 test_begin
 must hosts_make 2
 for i in 1 2; do
-    must "$LS_ROOT/test/cluster/other_server.py" "$(command -v mariadbd)" "$LS_WORK/db$i/var/log/mariadbd" hide error_handler_hook
+    must "$LS_ROOT/test/cluster/programs/other_server.py" "$(command -v mariadbd)" "$LS_WORK/db$i/var/log/mariadbd" hide error_handler_hook
     must on $i mount --bind /var/log/mariadbd /usr/sbin/mariadbd
     must server_up $i
 done

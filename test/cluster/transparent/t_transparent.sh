@@ -1,8 +1,8 @@
 # shellcheck shell=bash
 # cluster.transparent is one setting of the whole cluster. It outlasts an IST, an SST, outages and the loss of the log, and
 # the option file decides only for a new cluster.
-# shellcheck source=test/cluster/transparent.sh
-. "$(dirname "$0")/transparent.sh"
+# shellcheck source=test/cluster/lib/transparent.sh
+. "$(dirname "$0")/lib/transparent.sh"
 without_switch
 test_begin
 must with_plugin

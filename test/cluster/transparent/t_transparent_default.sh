@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # cluster.transparent is on in a new cluster, unless its first server has no patches.
-# shellcheck source=test/cluster/transparent.sh
-. "$(dirname "$0")/transparent.sh"
+# shellcheck source=test/cluster/lib/transparent.sh
+. "$(dirname "$0")/lib/transparent.sh"
 test_begin
 must with_plugin
 must cluster_prepare 2

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # With cluster.transparent, a new MyISAM, Aria or MEMORY table becomes InnoDB with a warning, alike on all nodes.
-# shellcheck source=test/cluster/transparent.sh
-. "$(dirname "$0")/transparent.sh"
+# shellcheck source=test/cluster/lib/transparent.sh
+. "$(dirname "$0")/lib/transparent.sh"
 other_engines keep
 test_begin
 must with_plugin

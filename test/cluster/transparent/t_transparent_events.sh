@@ -1,7 +1,7 @@
 # shellcheck shell=bash disable=SC2016 # backticks are SQL's
 # With cluster.transparent, an event runs on the writer wherever it was created or altered, and all nodes show its status.
-# shellcheck source=test/cluster/events.sh
-. "$(dirname "$0")/events.sh"
+# shellcheck source=test/cluster/transparent/events.sh
+. "$(dirname "$0")/transparent/events.sh"
 without_switch
 test_begin
 must with_plugin

@@ -1,12 +1,12 @@
 # shellcheck shell=bash
 # With cluster.transparent no occurrence of an event runs twice, although each new writer's clock is behind the last one's:
 # across the switch, a switchover, a crash, an SST, a frozen writer and a full restart. One that is due during a failover runs late.
-# shellcheck source=test/cluster/events.sh
-. "$(dirname "$0")/events.sh"
+# shellcheck source=test/cluster/transparent/events.sh
+. "$(dirname "$0")/transparent/events.sh"
 without_switch
 test_begin
 must with_plugin
-must gcc -shared -fPIC -o "$LS_WORK/wrong_clock.so" "$LS_ROOT/test/cluster/wrong_clock.c"
+must gcc -shared -fPIC -o "$LS_WORK/wrong_clock.so" "$LS_ROOT/test/cluster/shims/wrong_clock.c"
 must cluster_prepare 3
 # Node 1 has the right time, and each further node is 6 s behind.
 start() { CLOCK_OFFSET=$((6 - 6 * $1)) NODE_PRELOAD=$LS_WORK/wrong_clock.so node_launch "$@"; }

@@ -2,11 +2,11 @@
 # A plain replica that was seeded from a dump of the application's database keeps running while events are claimed, changed and dropped:
 # behind the writer, and behind another node. The nodes keep the same GTIDs across a full restart that follows a claim.
 # A bootstrap passes the GTIDs of unreplicated writes.
-# shellcheck source=test/cluster/binlog.sh
-. "$(dirname "$0")/binlog.sh"
+# shellcheck source=test/cluster/lib/binlog.sh
+. "$(dirname "$0")/lib/binlog.sh"
 NODE_CNF=$BINLOG_CNF
-# shellcheck source=test/cluster/events.sh
-. "$(dirname "$0")/events.sh"
+# shellcheck source=test/cluster/transparent/events.sh
+. "$(dirname "$0")/transparent/events.sh"
 node_options cluster.transparent=yes
 profile_without schema "the replica is seeded with one database"
 test_begin

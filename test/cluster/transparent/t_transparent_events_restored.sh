@@ -1,11 +1,11 @@
 # shellcheck shell=bash
 # A copy by mariadb-backup is a new cluster, in which no shared event runs. doctor's statements enable only those that were enabled.
-# shellcheck source=test/cluster/events.sh
-. "$(dirname "$0")/events.sh"
-# shellcheck source=test/cluster/backup.sh
-. "$(dirname "$0")/backup.sh"
-# shellcheck source=test/cluster/doctor.sh
-. "$(dirname "$0")/doctor.sh"
+# shellcheck source=test/cluster/transparent/events.sh
+. "$(dirname "$0")/transparent/events.sh"
+# shellcheck source=test/cluster/lib/backup.sh
+. "$(dirname "$0")/lib/backup.sh"
+# shellcheck source=test/cluster/lib/doctor.sh
+. "$(dirname "$0")/lib/doctor.sh"
 node_options cluster.transparent=yes
 profile_without schema "two clusters would each create it"
 test_begin

@@ -1,8 +1,8 @@
 # shellcheck shell=bash
 # With cluster.transparent ids are consecutive. A statement whose generated id another node has taken gets error 1213, and changes
 # no row of that node; other duplicates are as on a single server. TRANSPARENT=no shows what fails without the switch.
-# shellcheck source=test/cluster/transparent.sh
-. "$(dirname "$0")/transparent.sh"
+# shellcheck source=test/cluster/lib/transparent.sh
+. "$(dirname "$0")/lib/transparent.sh"
 node_options "cluster.transparent=${TRANSPARENT:-yes}"
 needs_patches "cluster.transparent"
 test_begin

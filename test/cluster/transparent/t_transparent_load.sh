@@ -1,14 +1,14 @@
 # shellcheck shell=bash
 # Inserts of all kinds with generated ids on three nodes lose no row and get no error but 1213, with cluster.transparent on, and
 # while it is turned on and off. COST=yes prints the errors for 1,000 statements that the manual states.
-# shellcheck source=test/cluster/transparent.sh
-. "$(dirname "$0")/transparent.sh"
+# shellcheck source=test/cluster/lib/transparent.sh
+. "$(dirname "$0")/lib/transparent.sh"
 node_options "cluster.transparent=yes"
 test_begin
 must with_plugin
 must cluster_start 3
 sockets=("$(node_dir 1)/sock" "$(node_dir 2)/sock" "$(node_dir 3)/sock")
-inserts() { "$LS_ROOT/test/cluster/insert_ids.py" "$@"; }
+inserts() { "$LS_ROOT/test/cluster/transparent/insert_ids.py" "$@"; }
 
 if [ -n "${COST:-}" ]; then
     for kind in 1 1t 10t; do

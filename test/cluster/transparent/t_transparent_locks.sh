@@ -14,7 +14,7 @@ for n in 2 3; do must sql $n "SET wsrep_sync_wait = 15; SELECT 1 INTO @synced"; 
 
 # transcript NAME NODE NODE NODE
 transcript() {
-    timeout 200 /usr/bin/python3 "$LS_ROOT/test/cluster/named_locks.py" "$(node_dir "$2")/sock" "$(node_dir "$3")/sock" \
+    timeout 200 /usr/bin/python3 "$LS_ROOT/test/cluster/transparent/named_locks.py" "$(node_dir "$2")/sock" "$(node_dir "$3")/sock" \
         "$(node_dir "$4")/sock" >"$LS_WORK/$1"
 }
 must transcript single 4 4 4

@@ -11,7 +11,7 @@ must wait_until 60 sql 3 "CREATE DATABASE t" 2>/dev/null
 must sql 1 "CREATE DATABASE t"
 for n in 1 3; do must sql $n "CREATE TABLE t.k (id INT PRIMARY KEY, n INT); INSERT INTO t.k VALUES (1, 0)"; done
 must tables_equal "1 2" t.k
-ends() { timeout 200 /usr/bin/python3 "$LS_ROOT/test/cluster/lock_ends.py" "$1" "$(node_dir "$2")/sock" "$(node_dir "$3")/sock"; }
+ends() { timeout 200 /usr/bin/python3 "$LS_ROOT/test/cluster/transparent/lock_ends.py" "$1" "$(node_dir "$2")/sock" "$(node_dir "$3")/sock"; }
 
 if [ -n "${COST:-}" ]; then
     expect "the times in the cluster" ends costs 1 2

@@ -1,7 +1,7 @@
 # Named locks under cluster.transparent outlast the restarts of other nodes, and end with their own. A node that returns by IST or SST
 # knows them, and a node that was cut off commits nothing for a former holder.
-# shellcheck shell=bash source=test/cluster/named_locks.sh
-. "$(dirname "$0")/named_locks.sh"
+# shellcheck shell=bash source=test/cluster/transparent/named_locks.sh
+. "$(dirname "$0")/transparent/named_locks.sh"
 NODE_OPTIONS="cluster.transparent=yes"
 test_begin
 must cluster_start 3

@@ -1,10 +1,10 @@
 # Named locks while cluster.transparent is turned on and off, on a replica and on read-only, paused and lagging nodes, with wsrep_on=OFF,
 # in a replay, and beside lockstepctl and its archive.
-# shellcheck shell=bash source=test/cluster/named_locks.sh
-. "$(dirname "$0")/named_locks.sh"
-. "$(dirname "$0")/transparent.sh"
-. "$(dirname "$0")/roles.sh"
-. "$(dirname "$0")/backup.sh"
+# shellcheck shell=bash source=test/cluster/transparent/named_locks.sh
+. "$(dirname "$0")/transparent/named_locks.sh"
+. "$(dirname "$0")/lib/transparent.sh"
+. "$(dirname "$0")/lib/roles.sh"
+. "$(dirname "$0")/lib/backup.sh"
 THREADS=1 # so that one lock holds back all that a node applies
 without_switch
 test_begin

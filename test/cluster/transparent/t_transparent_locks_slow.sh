@@ -1,6 +1,6 @@
 # A client of a paused or lagging node keeps no named lock from the other nodes, and gets it when its node has caught up.
-# shellcheck shell=bash source=test/cluster/named_locks.sh
-. "$(dirname "$0")/named_locks.sh"
+# shellcheck shell=bash source=test/cluster/transparent/named_locks.sh
+. "$(dirname "$0")/transparent/named_locks.sh"
 NODE_OPTIONS="cluster.transparent=yes"
 test_begin
 must cluster_start 2

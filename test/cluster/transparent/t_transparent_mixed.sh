@@ -1,8 +1,8 @@
 # shellcheck shell=bash
 # Beside a voter without patches, all nodes count in steps, so that none drops or overwrites another's row. The writer is a node that can
 # run events, and status names an event that no node runs.
-# shellcheck source=test/cluster/events.sh
-. "$(dirname "$0")/events.sh"
+# shellcheck source=test/cluster/transparent/events.sh
+. "$(dirname "$0")/transparent/events.sh"
 test_begin
 [ "${LOCKSTEP_SERVER_PATCHES:-}" != no ] || test_skip "it needs the patches"
 must with_plugin

@@ -3,10 +3,10 @@
 # and repeats none.
 NODE_CNF="log-bin=bin
 log-slave-updates"
-# shellcheck source=test/cluster/events.sh
-. "$(dirname "$0")/events.sh"
-# shellcheck source=test/cluster/backup.sh
-. "$(dirname "$0")/backup.sh"
+# shellcheck source=test/cluster/transparent/events.sh
+. "$(dirname "$0")/transparent/events.sh"
+# shellcheck source=test/cluster/lib/backup.sh
+. "$(dirname "$0")/lib/backup.sh"
 node_options cluster.transparent=yes
 profile_without schema "two clusters would each create it"
 test_begin

@@ -1,8 +1,8 @@
 # shellcheck shell=bash
 # cluster.transparent is refused while a member's server lacks something that it needs. Such a node that
 # joins later takes writes, and can be the writer.
-# shellcheck source=test/cluster/transparent.sh
-. "$(dirname "$0")/transparent.sh"
+# shellcheck source=test/cluster/lib/transparent.sh
+. "$(dirname "$0")/lib/transparent.sh"
 without_switch
 test_begin
 must with_plugin
@@ -12,7 +12,7 @@ is_refused() { ctl_exits 3 "$1" set cluster.transparent=yes && ctl_said "$2" && 
 
 
 must mkdir "$LS_WORK/bin"
-must "$LS_ROOT/test/cluster/other_server.py" "$(command -v mariadbd)" "$LS_WORK/bin/mariadbd" hide _ZN7handler11get_dup_keyEi
+must "$LS_ROOT/test/cluster/programs/other_server.py" "$(command -v mariadbd)" "$LS_WORK/bin/mariadbd" hide _ZN7handler11get_dup_keyEi
 must chmod -R 755 "$LS_WORK/bin"
 start_lacking() { PATH=$LS_WORK/bin:$PATH node_start 3; }
 must node_stop 3

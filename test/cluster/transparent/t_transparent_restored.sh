@@ -1,9 +1,9 @@
 # shellcheck shell=bash
 # A restore keeps cluster.transparent as it was at the restored point, whatever the option file says, so a sequence repeats no value on several nodes.
-# shellcheck source=test/cluster/transparent.sh
-. "$(dirname "$0")/transparent.sh"
-# shellcheck source=test/cluster/backup.sh
-. "$(dirname "$0")/backup.sh"
+# shellcheck source=test/cluster/lib/transparent.sh
+. "$(dirname "$0")/lib/transparent.sh"
+# shellcheck source=test/cluster/lib/backup.sh
+. "$(dirname "$0")/lib/backup.sh"
 test_begin
 must with_plugin
 must cluster_start 1

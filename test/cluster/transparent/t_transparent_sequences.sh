@@ -1,8 +1,8 @@
 # shellcheck shell=bash
 # With cluster.transparent, one writer gets the values and errors of a single server from its sequences. Several writers never get
 # the same value, and a dump loads.
-# shellcheck source=test/cluster/sequences.sh
-. "$(dirname "$0")/sequences.sh"
+# shellcheck source=test/cluster/transparent/sequences.sh
+. "$(dirname "$0")/transparent/sequences.sh"
 node_options "cluster.transparent=yes"
 test_begin
 must with_plugin
@@ -12,7 +12,7 @@ node_launch 4 --wsrep-on=OFF --wsrep-provider=none
 must wait_until 60 sql 4 "DO 0" 2>/dev/null
 
 for i in 1 4; do
-    client $i --batch --force --default-character-set=utf8mb4 <"$(dirname "$0")/sequences.sql" >"$LS_WORK/output$i" 2>&1
+    client $i --batch --force --default-character-set=utf8mb4 <"$(dirname "$0")/transparent/sequences.sql" >"$LS_WORK/output$i" 2>&1
 done
 expect "one writer has the output of a single server" diff "$LS_WORK/output4" "$LS_WORK/output1"
 expect_same "which has got to the end" 1 "$(grep -c 'plain.currval' "$LS_WORK/output1")"

@@ -1,10 +1,10 @@
 # shellcheck shell=bash
 # With cluster.transparent, the binary log has each reservation of a sequence's values, so an asynchronous replica goes on above them.
 # Later rows have the same GTID on all nodes.
-# shellcheck source=test/cluster/sequences.sh
-. "$(dirname "$0")/sequences.sh"
-# shellcheck source=test/cluster/binlog.sh
-. "$(dirname "$0")/binlog.sh"
+# shellcheck source=test/cluster/transparent/sequences.sh
+. "$(dirname "$0")/transparent/sequences.sh"
+# shellcheck source=test/cluster/lib/binlog.sh
+. "$(dirname "$0")/lib/binlog.sh"
 NODE_CNF=$BINLOG_CNF
 node_options "cluster.transparent=yes"
 test_begin

@@ -1,8 +1,8 @@
 # shellcheck shell=bash
 # With cluster.transparent, a value that was drawn in a rolled-back transaction is not drawn again: after a failover, an SST or a crash of
 # all nodes. No wait for a value outlasts KILL or the loss of quorum.
-# shellcheck source=test/cluster/sequences.sh
-. "$(dirname "$0")/sequences.sh"
+# shellcheck source=test/cluster/transparent/sequences.sh
+. "$(dirname "$0")/transparent/sequences.sh"
 node_options "cluster.transparent=yes"
 test_begin
 must with_plugin

@@ -1,15 +1,15 @@
 # shellcheck shell=bash
 # With cluster.transparent, a restore goes on above the values that were drawn since its backup, also in rolled-back transactions.
-# shellcheck source=test/cluster/sequences.sh
-. "$(dirname "$0")/sequences.sh"
-# shellcheck source=test/cluster/backup.sh
-. "$(dirname "$0")/backup.sh"
+# shellcheck source=test/cluster/transparent/sequences.sh
+. "$(dirname "$0")/transparent/sequences.sh"
+# shellcheck source=test/cluster/lib/backup.sh
+. "$(dirname "$0")/lib/backup.sh"
 node_options "cluster.transparent=yes"
 needs_patches "cluster.transparent"
 test_begin
 must with_plugin
 if [[ $(mariadbd --version) != *"Ver 11.4."* ]]; then # its pseudo engine must not need a stand-in, which this plugin directory lacks
-    must gcc -shared -fPIC -I/usr/include/mariadb/server -DNAME='"online_alter_log"' -o "$LS_WORK/plugins/alter_log.so" handlerless.c
+    must gcc -shared -fPIC -I/usr/include/mariadb/server -DNAME='"online_alter_log"' -o "$LS_WORK/plugins/alter_log.so" shims/handlerless.c
     must chmod a+rx "$LS_WORK/plugins/alter_log.so"
     NODE_CNF+=$'\nplugin-load-add=alter_log'
 fi

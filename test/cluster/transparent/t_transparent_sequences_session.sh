@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # With cluster.transparent, the write-sets of a session that draws from a sequence keep their size, however long it lasts.
-# shellcheck source=test/cluster/sequences.sh
-. "$(dirname "$0")/sequences.sh"
+# shellcheck source=test/cluster/transparent/sequences.sh
+. "$(dirname "$0")/transparent/sequences.sh"
 node_options "cluster.transparent=yes"
 test_begin
 must cluster_start 2

@@ -1,10 +1,10 @@
 # shellcheck shell=bash
 # Sequences go on above their highest value when cluster.transparent is turned on, also above what only one node's row had. One with
 # INCREMENT BY 0 repeats nothing while the switch is turned on and off under load. With it off, a plain sequence is refused as before.
-# shellcheck source=test/cluster/sequences.sh
-. "$(dirname "$0")/sequences.sh"
-# shellcheck source=test/cluster/doctor.sh
-. "$(dirname "$0")/doctor.sh"
+# shellcheck source=test/cluster/transparent/sequences.sh
+. "$(dirname "$0")/transparent/sequences.sh"
+# shellcheck source=test/cluster/lib/doctor.sh
+. "$(dirname "$0")/lib/doctor.sh"
 without_switch
 test_begin
 must with_plugin

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # cluster.transparent holds on servers with another default storage engine.
-# shellcheck source=test/cluster/events.sh
-. "$(dirname "$0")/events.sh"
+# shellcheck source=test/cluster/transparent/events.sh
+. "$(dirname "$0")/transparent/events.sh"
 NODE_CNF+="
 default-storage-engine=Aria"
 node_options "cluster.transparent=yes"

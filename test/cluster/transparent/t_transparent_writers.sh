@@ -7,7 +7,7 @@ test_begin
 [ "${LOCKSTEP_SERVER_PATCHES:-}" != no ] || test_skip "it needs the patches"
 must cluster_start 3
 sockets=("$(node_dir 1)/sock" "$(node_dir 2)/sock" "$(node_dir 3)/sock")
-inserts() { "$LS_ROOT/test/cluster/id_rates.py" "$@"; }
+inserts() { "$LS_ROOT/test/cluster/transparent/id_rates.py" "$@"; }
 # is_rare LOAD: under 2 errors in 1,000.
 is_rare() { inserts "$1" 6000 "${sockets[@]}" >"$LS_WORK/rate" && awk '{ print; exit $3 >= 2 }' "$LS_WORK/rate"; }
 

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # A converted table keeps the rows of a client that never commits, and gives one that takes it for InnoDB its rollbacks and foreign keys.
-# shellcheck source=test/cluster/transparent.sh
-. "$(dirname "$0")/transparent.sh"
+# shellcheck source=test/cluster/lib/transparent.sh
+. "$(dirname "$0")/lib/transparent.sh"
 test_begin
 must with_plugin
 must cluster_start 2
@@ -34,7 +34,7 @@ must on 1 "ALTER TABLE child ENGINE=InnoDB; DO 0"
 expect_same "ENGINE=InnoDB removes the label" "child 0 parent 1" "$(on 2 "SELECT TABLE_NAME, CREATE_OPTIONS LIKE '%avg_row_length%'
     FROM information_schema.TABLES WHERE TABLE_SCHEMA = 't' AND TABLE_NAME IN ('child', 'parent') ORDER BY 1" | xargs)"
 
-expect "each end of a session keeps its rows, or counts their loss" /usr/bin/python3 "$LS_ROOT/test/cluster/uncommitted.py" \
+expect "each end of a session keeps its rows, or counts their loss" /usr/bin/python3 "$LS_ROOT/test/cluster/transparent/uncommitted.py" \
     "$(node_dir 1)/sock" "$(node_dir 2)/sock" "$([ "$(status 1 lockstep_server_mode)" = unpatched ] && echo un)patched"
 expect "a loss is logged" log_says 1 "has ended without a commit, so its changes of t.a are lost"
 expect "status names the table and the cure" says 1 "has lost rows.* in t\.[a-z]*, .*turn its autocommit on"

@@ -2,8 +2,8 @@
 # after a copying ALTER.
 # shellcheck shell=bash source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
-# shellcheck source=test/cluster/discarded.sh
-. "$(dirname "$0")/discarded.sh"
+# shellcheck source=test/cluster/lib/discarded.sh
+. "$(dirname "$0")/lib/discarded.sh"
 NODE_OPTIONS+="ddl.build_min_size=0;"
 release=7bb769e1
 without_read_wait

@@ -1,7 +1,7 @@
 # lockstepctl migrate takes a cluster under load from Galera to Lockstep and back, with no SST and no lost commit.
 . "$(dirname "$0")/lib.sh"
-. "$(dirname "$0")/ctl.sh"
-. "$(dirname "$0")/migrate.sh"
+. "$(dirname "$0")/lib/ctl.sh"
+. "$(dirname "$0")/lib/migrate.sh"
 test_begin
 NODE_OPTIONS="evs.send_window=512"
 must cluster_prepare 3

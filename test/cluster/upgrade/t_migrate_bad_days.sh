@@ -1,8 +1,8 @@
 # Migrations that do not go by the book: called off, interrupted half-way through the isolation, with an open streaming transaction,
 # with weights that rule the isolation out, and with Galera nodes that are behind or ahead of the bootstrap node.
 . "$(dirname "$0")/lib.sh"
-. "$(dirname "$0")/ctl.sh"
-. "$(dirname "$0")/migrate.sh"
+. "$(dirname "$0")/lib/ctl.sh"
+. "$(dirname "$0")/lib/migrate.sh"
 test_begin
 NODE_CNF=$'log-bin=bin\nlog-slave-updates\nwsrep-gtid-mode=ON\nwsrep-gtid-domain-id=100'
 must cluster_prepare 3

@@ -1,10 +1,10 @@
 # A fence holds through crashes and restarts until it is lifted, and a node that went past it receives an SST.
 # shellcheck shell=bash source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
-# shellcheck source=test/cluster/ctl.sh
-. "$(dirname "$0")/ctl.sh"
-# shellcheck source=test/cluster/migrate.sh
-. "$(dirname "$0")/migrate.sh"
+# shellcheck source=test/cluster/lib/ctl.sh
+. "$(dirname "$0")/lib/ctl.sh"
+# shellcheck source=test/cluster/lib/migrate.sh
+. "$(dirname "$0")/lib/migrate.sh"
 test_begin
 NODE_CNF=loose-plugin-wsrep-provider=ON # the default of MariaDB 11
 must with_plugin

@@ -1,8 +1,8 @@
 # After the printed steps of a migration to Galera, clients write through the unchanged HAProxy, and the writer fails over.
 # Until then `migrate verify` does not report success.
 . "$(dirname "$0")/lib.sh"
-. "$(dirname "$0")/ctl.sh"
-. "$(dirname "$0")/migrate.sh"
+. "$(dirname "$0")/lib/ctl.sh"
+. "$(dirname "$0")/lib/migrate.sh"
 LS_OWN_PORTS=yes
 LS_NET=10.0.0
 test_begin

@@ -2,8 +2,8 @@
 # follows it through crashes of the replica node, takes the writes over and gives them back. The table has no key, so a
 # transaction that is applied twice would show as a second row instead of stopping the replica.
 . "$(dirname "$0")/lib.sh"
-. "$(dirname "$0")/ctl.sh"
-. "$(dirname "$0")/migrate.sh"
+. "$(dirname "$0")/lib/ctl.sh"
+. "$(dirname "$0")/lib/migrate.sh"
 test_begin
 
 # configure NODE CLUSTER-NAME NUMBER PEER...: the number is the cluster's server id and GTID domain.

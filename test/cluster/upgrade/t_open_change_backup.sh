@@ -1,10 +1,10 @@
 # shellcheck shell=bash
 # A node of this release that is started from a backup from the middle of a change of release 0.8.0 (rule 39) is never Synced with that
 # database, however late the other nodes tell it of the change.
-# shellcheck source=test/cluster/upgrades.sh
-. "$(dirname "$0")/upgrades.sh"
-# shellcheck source=test/cluster/alter.sh
-. "$(dirname "$0")/alter.sh"
+# shellcheck source=test/cluster/lib/upgrades.sh
+. "$(dirname "$0")/lib/upgrades.sh"
+# shellcheck source=test/cluster/lib/alter.sh
+. "$(dirname "$0")/lib/alter.sh"
 need mariabackup
 test_begin
 use_release "$PREVIOUS"

@@ -1,14 +1,14 @@
 # shellcheck shell=bash
 # Release 0.8.0 alters a table on each node (rule 39). This release reads the finished changes from its log and its archive. It leaves a
 # cluster with an open one, keeps its data, and does not start on the data of a node that was in one.
-# shellcheck source=test/cluster/upgrades.sh
-. "$(dirname "$0")/upgrades.sh"
-# shellcheck source=test/cluster/alter.sh
-. "$(dirname "$0")/alter.sh"
-# shellcheck source=test/cluster/backup.sh
-. "$(dirname "$0")/backup.sh"
-# shellcheck source=test/cluster/package.sh
-. "$(dirname "$0")/package.sh"
+# shellcheck source=test/cluster/lib/upgrades.sh
+. "$(dirname "$0")/lib/upgrades.sh"
+# shellcheck source=test/cluster/lib/alter.sh
+. "$(dirname "$0")/lib/alter.sh"
+# shellcheck source=test/cluster/lib/backup.sh
+. "$(dirname "$0")/lib/backup.sh"
+# shellcheck source=test/cluster/upgrade/package.sh
+. "$(dirname "$0")/upgrade/package.sh"
 [ "${PATCHES:-}" != no ] || test_skip "without patches, 0.8.0 ends a change with a record that lacks its statement"
 NODE_CNF=$(printf '%s\n' log-bin=bin log-slave-updates)
 test_begin

@@ -2,10 +2,10 @@
 # The package refuses a machine on which a node or an arbitrator of any release runs below format 10, and both of its ways out work.
 # shellcheck source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
-# shellcheck source=test/cluster/ctl.sh
-. "$(dirname "$0")/ctl.sh"
-# shellcheck source=test/cluster/package.sh
-. "$(dirname "$0")/package.sh"
+# shellcheck source=test/cluster/lib/ctl.sh
+. "$(dirname "$0")/lib/ctl.sh"
+# shellcheck source=test/cluster/upgrade/package.sh
+. "$(dirname "$0")/upgrade/package.sh"
 profile_without log_key "the oldest release has no such option"
 script=$LS_ROOT/debian/lockstep.preinst
 without_read_wait

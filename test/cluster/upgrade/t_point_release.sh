@@ -1,7 +1,7 @@
 # The manual's procedure for a point release of MariaDB, from Debian's previous build to the installed one: it needs no SST, loses no
 # write, and moves the writer once. dpkg would change this machine, so the test does on each host what the package's scripts do.
-# shellcheck source=test/cluster/machines.sh
-. "$(dirname "$0")/machines.sh"
+# shellcheck source=test/cluster/lib/machines.sh
+. "$(dirname "$0")/lib/machines.sh"
 test_begin
 [ -x /etc/mysql/debian-start ] || test_skip "it needs Debian's start script"
 installed=$(dpkg-query -W -f '${Version}' mariadb-server-core)

@@ -1,8 +1,8 @@
 # shellcheck shell=bash
 # A cluster of the previous release is upgraded node by node under load. It keeps its format and the way back until an
 # operator raises the format, which is refused while a member is too old. After that the old release stays out.
-# shellcheck source=test/cluster/upgrades.sh
-. "$(dirname "$0")/upgrades.sh"
+# shellcheck source=test/cluster/lib/upgrades.sh
+. "$(dirname "$0")/lib/upgrades.sh"
 test_begin
 must with_plugin
 cluster_of_release $PREVIOUS

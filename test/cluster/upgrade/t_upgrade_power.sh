@@ -1,6 +1,6 @@
 # All nodes lose power in the middle of a rolling upgrade.
-# shellcheck shell=bash source=test/cluster/upgrades.sh
-. "$(dirname "$0")/upgrades.sh"
+# shellcheck shell=bash source=test/cluster/lib/upgrades.sh
+. "$(dirname "$0")/lib/upgrades.sh"
 NODE_CNF="innodb-flush-log-at-trx-commit=1"
 test_begin
 must with_plugin

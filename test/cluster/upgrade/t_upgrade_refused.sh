@@ -1,8 +1,8 @@
 # shellcheck shell=bash
 # This release does not join a cluster of format 9, with its log or without, as a node or as an arbitrator, and leaves the data as it
 # was. The test then takes the way out that leads through 0.8.0; start_old_epoch takes the other one.
-# shellcheck source=test/cluster/upgrades.sh
-. "$(dirname "$0")/upgrades.sh"
+# shellcheck source=test/cluster/lib/upgrades.sh
+. "$(dirname "$0")/lib/upgrades.sh"
 test_begin
 must with_plugin
 NODE_OPTIONS+="cluster.format=9;"

@@ -3,10 +3,10 @@
 # layout of Debian's packages. By default that is the root of scripts/test-debian13.
 # shellcheck shell=bash source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
-# shellcheck source=test/cluster/ctl.sh
-. "$(dirname "$0")/ctl.sh"
-# shellcheck source=test/cluster/newer_series.sh
-. "$(dirname "$0")/newer_series.sh"
+# shellcheck source=test/cluster/lib/ctl.sh
+. "$(dirname "$0")/lib/ctl.sh"
+# shellcheck source=test/cluster/lib/newer_series.sh
+. "$(dirname "$0")/lib/newer_series.sh"
 profile_without slow_syncs "a newer server may run on its own C library"
 LS_PLUGIN=yes # each node has its own file for a drain
 test_begin

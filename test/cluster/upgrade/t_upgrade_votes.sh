@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # At cluster format 10 this release votes like the previous one, and it replays the results that the previous one has stored.
-# shellcheck source=test/cluster/upgrades.sh
-. "$(dirname "$0")/upgrades.sh"
+# shellcheck source=test/cluster/lib/upgrades.sh
+. "$(dirname "$0")/lib/upgrades.sh"
 test_begin
 must with_plugin
 use_release $PREVIOUS

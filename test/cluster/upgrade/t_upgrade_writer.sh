@@ -1,8 +1,8 @@
 # A rolling upgrade never has two writers, and none only while it moves. Raising the format does not move it.
-# shellcheck shell=bash source=test/cluster/upgrades.sh
-. "$(dirname "$0")/upgrades.sh"
-# shellcheck source=test/cluster/one_writer.sh
-. "$(dirname "$0")/one_writer.sh"
+# shellcheck shell=bash source=test/cluster/lib/upgrades.sh
+. "$(dirname "$0")/lib/upgrades.sh"
+# shellcheck source=test/cluster/lib/one_writer.sh
+. "$(dirname "$0")/lib/one_writer.sh"
 test_begin
 must with_plugin
 must spaces_make 3

@@ -1,6 +1,6 @@
 # A takeover a second after the link is cut loses only the commits that its plan has named.
-# shellcheck source=test/cluster/lifecycle.sh
-. "$(dirname "$0")/lifecycle.sh"
+# shellcheck source=test/cluster/lib/lifecycle.sh
+. "$(dirname "$0")/lib/lifecycle.sh"
 test_begin
 expect "the oracle has no finding" lifecycle --replay "$LS_ROOT/test/lifecycle/replays/takeover.steps"
 expect "the standby has taken over" has_succeeded recover

@@ -3,7 +3,7 @@
 use_release
 STORE=http://10.90.0.1:9000
 steer() { client curl --silent --fail "$STORE/_/$1"; }
-daemon store python3 "$LS_ROOT/test/cluster/strict_store.py" 9000 10.90.0.1
+daemon store python3 "$LS_ROOT/test/cluster/programs/strict_store.py" 9000 10.90.0.1
 must within 30 steer key/static/secret
 printf 'aws_access_key_id = static\naws_secret_access_key = secret\n' >credentials
 yaml_of "$GUIDE" s3: | sed "s,https://.*,$STORE," >s3.yaml

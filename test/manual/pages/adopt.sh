@@ -1,8 +1,8 @@
 # docs/operating/setup.md: a cluster that came from Galera, with an arbitrator on db4, is adopted under writes and invites db5.
 # Then it goes back to Galera, with the certificates that adopt has made.
 . "$LS_ROOT/test/manual/migration.sh"
-. "$LS_ROOT/test/cluster/ctl.sh"
-. "$LS_ROOT/test/cluster/setup.sh"
+. "$LS_ROOT/test/cluster/lib/ctl.sh"
+. "$LS_ROOT/test/cluster/lib/setup.sh"
 must hosts_up 1 2 3 4 5
 galera_cluster
 TOGETHER=1 shell "1 2 3 4 5" "apt install ./lockstep_*.deb"

@@ -2,7 +2,7 @@
 must hosts_up 4 5 6
 TOGETHER=1 shell "4 5 6" "apt install ./lockstep_*.deb"
 shell 6 "systemctl disable --now mariadb; apt install haproxy"
-setsid nsenter "--net=/run/netns/${LS_SPACE[6]}" python3 "$LS_ROOT/test/cluster/strict_store.py" 9000 0.0.0.0 >/dev/null 2>&1 9>&- &
+setsid nsenter "--net=/run/netns/${LS_SPACE[6]}" python3 "$LS_ROOT/test/cluster/programs/strict_store.py" 9000 0.0.0.0 >/dev/null 2>&1 9>&- &
 # shellcheck disable=SC2034 # the end of the test stops it
 LS_PID['store']=$!
 disown $!

@@ -4,7 +4,7 @@ must hosts_up 4 6
 TOGETHER=1 shell "4 6" "apt install ./lockstep_*.deb"
 shell 6 "systemctl disable --now mariadb"
 borrow quickstart.md "Quick start" 6 "apt install haproxy"
-setsid nsenter "--net=/run/netns/${LS_SPACE[6]}" python3 "$LS_ROOT/test/cluster/strict_store.py" 9000 0.0.0.0 >/dev/null 2>&1 9>&- &
+setsid nsenter "--net=/run/netns/${LS_SPACE[6]}" python3 "$LS_ROOT/test/cluster/programs/strict_store.py" 9000 0.0.0.0 >/dev/null 2>&1 9>&- &
 LS_PID['store']=$!
 disown $!
 must ask 1 "CREATE USER app IDENTIFIED BY 'hush-hush'; GRANT ALL ON shop.* TO app; USE shop;

@@ -1,7 +1,7 @@
 # docs/operating/security.md, on a cluster that init and join have set up: db1 to db3, and the arbitrator db4.
-. "$LS_ROOT/test/cluster/ctl.sh"
-. "$LS_ROOT/test/cluster/setup.sh"
-. "$LS_ROOT/test/cluster/trust.sh"
+. "$LS_ROOT/test/cluster/lib/ctl.sh"
+. "$LS_ROOT/test/cluster/lib/setup.sh"
+. "$LS_ROOT/test/cluster/lib/trust.sh"
 
 must hosts_up 1 2 3 4
 TOGETHER=1 shell "1 2 3 4" "apt install ./lockstep_*.deb"

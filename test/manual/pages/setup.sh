@@ -1,6 +1,6 @@
-# init, invite and join under systemd, interrupted at each step: the scenario of test/cluster/setup.sh.
-. "$LS_ROOT/test/cluster/ctl.sh"
-. "$LS_ROOT/test/cluster/setup.sh"
+# init, invite and join under systemd, interrupted at each step: the scenario of test/cluster/lib/setup.sh.
+. "$LS_ROOT/test/cluster/lib/ctl.sh"
+. "$LS_ROOT/test/cluster/lib/setup.sh"
 server_up() { on "$1" systemctl start mariadb; }
 server_down() { on "$1" systemctl stop mariadb; }
 
