@@ -20,6 +20,16 @@ enum ls_command {
     LS_COMMAND_OTHER, /* views, accounts, routines and whatever else the server may check late */
 };
 
+/* Until when the server can refuse a statement of LS_COMMAND_OTHER that it has handed to the
+ * provider, if its session is an administrator's (plugin/sql/late_refusals.h). */
+enum ls_late_refusal {
+    LS_REFUSED_ANY_TIME,   /* or that is not known */
+    LS_REFUSED_BY_BINLOG,  /* at any time with log_bin, and otherwise never */
+    LS_REFUSED_BY_SOURCES, /* until its turn if it reads only tables, and otherwise at any time */
+    LS_REFUSED_UNTIL_TURN,
+    LS_REFUSED_NEVER,
+};
+
 struct ls_ddl_facts {
     enum ls_command command;
     bool has_only_text; /* the command is that of its text, as on a node without patches */
@@ -33,6 +43,11 @@ struct ls_ddl_facts {
     bool uses_other_engine;
     bool may_be_stale; /* CREATE TABLE ... LIKE, whose model may have changed since its PREPARE */
     bool exchanges;    /* EXCHANGE PARTITION */
+    bool switches_locked_keys; /* a dump's DISABLE KEYS or ENABLE KEYS (origin/dump_keys.h) */
+    enum ls_late_refusal late_refusal;
+    bool is_administrator; /* no late check of a privilege or of read_only can refuse its client */
+    bool has_binlog;
+    bool reads_only_tables; /* CREATE VIEW, which uses no other view and no routine */
 };
 
 /* What a second execution would do. The numbers are those of a statement's note. */
@@ -47,5 +62,8 @@ enum ls_ddl_repeat ls_ddl_repeat_of(const struct ls_ddl_facts *f);
 /* Whether the statement must be held, because the server may yet refuse it for a reason that
  * appliers do not have. If this errs, the vote on the error finds that out. */
 bool ls_ddl_needs_holding(const struct ls_ddl_facts *f);
+/* Whether nothing can refuse a held statement once its origin has begun it. The other nodes then
+ * need not wait for its end. */
+bool ls_ddl_is_certain_at_turn(const struct ls_ddl_facts *f);
 
 #endif

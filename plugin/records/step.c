@@ -73,6 +73,9 @@ static enum ls_ddl_next origin_turn(struct ls_ddl *d, const struct ls_ddl_event 
         d->may_be_long = has(d, LS_WS_PROMPT) && ev->turn.repeat == LS_REPEAT_IF_UNCHANGED;
         d->may_build = has(d, LS_WS_HELD) && ev->turn.can_build;
         d->ends_first = has(d, LS_WS_BUILT) || (has(d, LS_WS_HELD) && ev->turn.ends_first);
+        if (has(d, LS_WS_HELD) && ev->turn.is_certain && !d->ends_first && !d->may_build) {
+            say(d, LS_WORD_EXECUTE);
+        }
         return LS_NEXT_EXECUTE;
     }
     d->stage = LS_STAGE_CONFIRMING;

@@ -74,6 +74,7 @@ struct ls_ddl_turn {
     enum ls_ddl_repeat repeat;
     bool can_build;  /* this node could build it ahead */
     bool ends_first; /* its origin may still be refused when it has run for long */
+    bool is_certain; /* nothing can refuse it from now on, so its origin says "execute" at once */
     int64_t sent_us; /* on its origin: a time before it was submitted */
     /* On the recovery source, which may have begun it before a crash (rule 22). */
     bool again;

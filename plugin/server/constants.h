@@ -121,7 +121,12 @@
 #define LS_LONG_TIMEOUT 31536000 /* a year, the most that lock_wait_timeout takes */
 #define LS_SELECT_ACL (1ULL << 0)
 #define LS_PROCESS_ACL (1ULL << 8)
+#define LS_ALTER_ACL (1ULL << 13)
 #define LS_SUPER_ACL (1ULL << 15)
+#define LS_EXECUTE_ACL (1ULL << 18)
+#define LS_ALTER_PROC_ACL (1ULL << 24)
+#define LS_READ_ONLY_ADMIN_ACL (1ULL << 33)
+#define LS_TABLE_ACLS 0x28603c3fULL /* all that can be granted on a table, with GRANT OPTION */
 #define LS_WSREP_OSU_TOI 0
 #define LS_MYSQL_XID_GTRID_LEN 24   /* "MySQLXid", the server's id and the query's */
 #define LS_MYSQL_XID_OFFSET 16      /* of the last */

@@ -141,6 +141,7 @@ ls_test(test_comparisons SOURCES provider/test_comparisons.c LINK ls_provider Pk
 ls_test(test_head SOURCES sql/test_head.c LINK ls_sql PkgConfig::CMOCKA)
 ls_test(test_new_columns SOURCES sql/test_new_columns.c LINK ls_sql PkgConfig::CMOCKA)
 ls_test(test_command SOURCES sql/test_command.c LINK ls_sql PkgConfig::CMOCKA)
+ls_test(test_late_refusals SOURCES sql/test_late_refusals.c LINK ls_sql PkgConfig::CMOCKA)
 ls_test(test_assignments SOURCES sql/test_assignments.c LINK ls_sql PkgConfig::CMOCKA)
 ls_test(test_needs SOURCES sql/test_needs.c LINK ls_sql PkgConfig::CMOCKA)
 ls_test(test_db_names SOURCES sql/test_db_names.c LINK ls_sql PkgConfig::CMOCKA)

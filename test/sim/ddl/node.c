@@ -517,6 +517,7 @@ static void decide(struct world *w, struct node *n, int64_t seqno)
         .type = p->own ? LS_DDL_ORIGIN_TURN : LS_DDL_APPLIER_TURN,
         .turn = {.repeat = w->plant == PLANT_REPEAT ? LS_REPEAT_ALWAYS : e->repeat,
                  .can_build = e->may_build && p->synced,
+                 .is_certain = e->behaviour < REFUSES && e->short_nodes == 0 && seqno % 2 == 0,
                  .sent_us = e->sent_us,
                  .again = p->interrupted && seqno <= p->excused,
                  .before = seqno == n->disk.marked ? n->disk.fingerprint : LS_FINGERPRINT_NONE,

@@ -138,6 +138,23 @@ static void test_an_origin_that_ends_first_can_be_refused_late(void **state)
     assert_int_equal(STEP(99000000, LS_DDL_END, .ending = refused).says, LS_WORD_SKIP);
 }
 
+static void test_a_certain_statement_is_cleared_at_its_turn(void **state)
+{
+    (void)state;
+    deliver(FORMAT5, true);
+    assert_int_equal(STEP(0, LS_DDL_ORIGIN_TURN).says, LS_WORD_NONE);
+    deliver(FORMAT5, true);
+    const struct ls_ddl_actions a = STEP(0, LS_DDL_ORIGIN_TURN, .turn.is_certain = true);
+    assert_true(a.next == LS_NEXT_EXECUTE && a.says == LS_WORD_EXECUTE);
+    assert_int_equal(STEP(1, LS_DDL_END).next, LS_NEXT_WAIT);
+    after(LS_WORD_EXECUTE);
+    assert_int_equal(STEP(2, LS_DDL_END).next, LS_NEXT_SUCCEEDED);
+
+    deliver(FORMAT5, true); /* a late one may have been withdrawn */
+    assert_int_equal(STEP(LS_DDL_LATE_US, LS_DDL_ORIGIN_TURN, .turn.is_certain = true).says,
+                     LS_WORD_CONFIRM);
+}
+
 static void test_how_long_an_applier_waits(void **state)
 {
     static const struct {
@@ -265,6 +282,7 @@ int main(void)
         cmocka_unit_test(test_an_origin_waits_longer_at_each_attempt),
         cmocka_unit_test(test_a_word_is_repeated_until_the_log_decides),
         cmocka_unit_test(test_an_origin_that_ends_first_can_be_refused_late),
+        cmocka_unit_test(test_a_certain_statement_is_cleared_at_its_turn),
         cmocka_unit_test(test_how_long_an_applier_waits),
         cmocka_unit_test(test_an_origin_that_is_cut_off_learns_later),
         cmocka_unit_test(test_a_long_statement_is_answered_after_finish),

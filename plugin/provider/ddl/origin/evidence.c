@@ -183,10 +183,14 @@ struct ls_ddl_ending ls_evidence_after(struct ls_provider *p, const struct ls_dd
         e.change = hidden == LS_REJECTION_HIDDEN ? LS_EFFECT_NOTHING : LS_EFFECT_UNKNOWN;
         return e;
     }
-    e.refused = refusal == LS_REFUSAL_SESSION ||
-                (held && (refusal == LS_REFUSAL_METHOD || has_failed_with_secret(p, r, e.error) ||
-                          (t->facts.has_only_text && e.killed) ||
-                          (e.error != 0 && has_failed_locally(p, t, e.error))));
+    /* An applier would get the cause of this error in its place, and outvote this node. */
+    const bool meets_invalid_view =
+        t->facts.command == LS_COMMAND_OTHER && e.error == LS_ER_VIEW_INVALID;
+    e.refused =
+        refusal == LS_REFUSAL_SESSION ||
+        (held && (refusal == LS_REFUSAL_METHOD || meets_invalid_view ||
+                  has_failed_with_secret(p, r, e.error) || (t->facts.has_only_text && e.killed) ||
+                  (e.error != 0 && has_failed_locally(p, t, e.error))));
     if (ls_refusal_is_of_function_body(e.error) && ls_accounts_may_have_changed()) {
         e.refused = false; /* OR REPLACE has dropped the old function, and does so on all nodes */
     }

@@ -3,6 +3,7 @@
 
 #include "plugin/provider/client/locked.h"
 #include "plugin/provider/ddl/origin/create_select.h"
+#include "plugin/provider/ddl/origin/dump_keys.h"
 #include "plugin/provider/ddl/origin/request.h"
 #include "plugin/provider/ddl/origin/statement.h"
 #include "plugin/provider/ddl/origin/survey.h"
@@ -342,7 +343,8 @@ static bool alter_table(struct ls_parsed_alter *statement)
         return ls_alter_table_proceed(statement);
     }
     struct ls_ddl_hooked s = ls_ddl_hooked_read();
-    if (!ls_to_innodb_alter(&s, catch_up, &ok)) {
+    if (!ls_dump_keys_answer(atomic_load(&served), &s, &ok) &&
+        !ls_to_innodb_alter(&s, catch_up, &ok)) {
         ok = complete_alter(statement, &s);
     }
     ls_ddl_hooked_free(&s);

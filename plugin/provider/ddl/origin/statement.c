@@ -318,7 +318,8 @@ static wsrep_status_t enter(struct ls_provider *p, struct ls_ddl_request *r, str
 {
     struct ls_ddl_turn turn = {.repeat = ls_ddl_repeat_of(&r->toi.facts),
                                .sent_us = sent_us,
-                               .ends_first = ls_examine_may_fail_late(r)};
+                               .ends_first = ls_examine_may_fail_late(r),
+                               .is_certain = ls_ddl_is_certain_at_turn(&r->toi.facts)};
 
     r->outer.ordered++;
     if (r->withdrawals > 0) {
@@ -355,7 +356,9 @@ static wsrep_status_t enter(struct ls_provider *p, struct ls_ddl_request *r, str
         ls_origin_build_begin(p, &r->toi, r->in.keys, r->in.key_count);
     }
     ls_ddl_run_begin(p, &r->toi.run);
-    ls_accounts_begin_statement(r->toi.run.events.ptr, r->toi.run.events.len);
+    if (!turn.is_certain) {
+        ls_accounts_begin_statement(r->toi.run.events.ptr, r->toi.run.events.len);
+    }
     ls_running_local_begin(&p->running, toi->seqno);
     ls_running_set_statement(true);
     ls_submit_fill_meta(p, toi, WSREP_UNDEFINED_TRX_ID, meta);
@@ -520,7 +523,9 @@ wsrep_status_t ls_toi_start(wsrep_t *self, wsrep_conn_id_t conn, const wsrep_key
                                                    conn, flags, keys, keys_num, action, count, 0});
     const wsrep_status_t status = start(p, r, meta);
 
-    ls_routine_grants_begin(status == WSREP_OK ? r->events : (wsrep_buf_t){"", 0});
+    /* An administrator has the rights on a new routine already, and is given none. */
+    ls_routine_grants_begin(
+        status == WSREP_OK && !r->toi.facts.is_administrator ? r->events : (wsrep_buf_t){"", 0});
     ls_ddl_request_forget_input(r);
     if (status == WSREP_OK) { /* the node may have become a donor meanwhile */
         ls_backup_hold_ordered(p, meta->gtid.seqno);
@@ -579,12 +584,13 @@ static void repeat_on_applier(struct ls_provider *p, const struct ls_ddl_request
     }
 }
 
-/* The other nodes begin a held statement only at its end. And a client whose reads wait expects any
- * statement on them, although SHOW and writes do not wait. Of the two that a dump has around each
- * table's rows, nothing can be seen. */
+/* The other nodes begin a held statement only at its end, and no login waits for an account. A
+ * client whose reads wait expects any statement on them, although SHOW and writes do not wait. Of
+ * the two that a dump has around each table's rows, nothing can be seen. */
 static bool awaits_appliers(const struct ls_ddl_request *r)
 {
-    return !r->toi.run.is_ignored && (is_held(r) || ls_read_session_waits());
+    return !r->toi.run.is_ignored &&
+           (is_held(r) || r->command == LS_COMMAND_OTHER || ls_read_session_waits());
 }
 
 /* They are asked first, so that their answers take no round trip of their own. */

@@ -613,6 +613,13 @@ static void note_id(const struct columns *columns, const struct ls_index *index,
     out->is_in_index |= has_id && is_asked;
 }
 
+static bool begins_with_id(const struct columns *columns, const struct ls_index *index)
+{
+    const size_t number = index->parts[0].column - 1U;
+
+    return columns->bytes[number * COLUMN_SIZE + COLUMN_ROLE_AT] == LS_FIELD_NEXT_NUMBER;
+}
+
 static unsigned traits_of_defaults(const struct columns *columns)
 {
     struct ls_reader r = columns->formulas;
@@ -662,6 +669,7 @@ bool ls_frm_parse(const void *bytes, size_t size, unsigned index_number, struct 
     struct columns columns = {};
     struct ls_index other;
     struct ls_reader r;
+    bool has_id_index = false;
 
     *out = (struct ls_frm){};
     if (!read_head(bytes, size, &columns, &r, &out->index_count)) {
@@ -698,6 +706,9 @@ bool ls_frm_parse(const void *bytes, size_t size, unsigned index_number, struct 
         }
         note_columns(index, traits, out);
         note_id(&columns, index, i == index_number, &out->id);
+        const bool is_id_index = !has_id_index && begins_with_id(&columns, index);
+        has_id_index |= is_id_index;
+        out->has_optional_index |= !index->unique && !index->hashed && !is_id_index;
         out->traits |= i == 0 && ls_index_serves_as_primary(index) ? LS_TRAIT_PRIMARY_KEY : 0;
     }
     mark_generated(&columns, out);

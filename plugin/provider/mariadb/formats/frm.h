@@ -20,6 +20,9 @@ struct ls_id_column {
 struct ls_frm {
     bool has_unique; /* without a unique index the server also makes a key of each row's digest */
     bool has_index;  /* the one that was asked for, which is then `index` */
+    /* DISABLE KEYS asks the storage engine to turn an index off: one that is not unique, and is
+     * not the first to begin with the AUTO_INCREMENT column. */
+    bool has_optional_index;
     bool has_innodb_partitions;
     uint8_t engine;              /* LS_DB_TYPE_..., also of its partitions */
     bool has_local_row_files;    /* MyISAM, Aria or CSV: its rows are local, and can be deleted */

@@ -461,6 +461,13 @@ void ls_server_warn_of_engine(const char *text, bool as_note)
     }
 }
 
+void ls_server_note_lack_of_engine(const char *engine, const char *db, const char *table)
+{
+    if (ls_symbols.raise_error != NULL) {
+        ls_symbols.raise_error(LS_ER_ILLEGAL_HA, LS_ME_NOTE, engine, db, table);
+    }
+}
+
 bool ls_server_replicates_engine(const char *engine)
 {
     const unsigned bit = strcmp(engine, "MyISAM") == 0 ? LS_WSREP_MODE_REPLICATE_MYISAM

@@ -108,6 +108,8 @@ const char *ls_server_error_text(unsigned code, const char *text);
 void ls_server_warn_client(const char *text);
 /* Adds warning or note 1266, the server's number for a table that gets another storage engine. */
 void ls_server_warn_of_engine(const char *text, bool as_note);
+/* Adds note 1031, that this table's storage engine lacks an option, in the session's language. */
+void ls_server_note_lack_of_engine(const char *engine, const char *db, const char *table);
 /* Whether wsrep_mode replicates statements on tables of this storage engine. */
 bool ls_server_replicates_engine(const char *engine);
 /* Does to the connection what KILL QUERY does. It must not end meanwhile. */

@@ -178,17 +178,42 @@ bool ls_refuse_names_sequence(void)
     return text == NULL || ls_statement_names_sequence(text->str, text->length);
 }
 
+bool ls_refuse_has_write_lock(const struct ls_table_name *n)
+{
+    return ls_server_holds_table_locks() && lock_of(n) == WRITE;
+}
+
+/* Whether the session is known to have all these privileges on the database, or globally for NULL.
+ */
+static bool has_privileges(unsigned long long privileges, const char *db)
+{
+    void *connection = ls_symbols.lacks_access != NULL ? ls_server_connection() : NULL;
+
+    return connection != NULL &&
+           !ls_symbols.lacks_access(connection, privileges, db, NULL, NULL, true, true);
+}
+
+bool ls_refuse_may_alter(const char *db)
+{
+    return has_privileges(LS_ALTER_ACL, db);
+}
+
+bool ls_refuse_spares_session(void)
+{
+    return ls_session_uses_grant_tables() &&
+           has_privileges(
+               LS_TABLE_ACLS | LS_EXECUTE_ACL | LS_ALTER_PROC_ACL | LS_READ_ONLY_ADMIN_ACL, NULL);
+}
+
 /* SELECT suffices for a parent. A session keeps its own copy of its global privileges and of those
  * on its default database, so no REVOKE can change the answer before the statement's turn. */
 static bool may_read_default_database(void)
 {
-    const struct ls_symbols *s = &ls_symbols;
-    void *connection =
-        s->lacks_access != NULL && s->current_db != NULL ? ls_server_connection() : NULL;
-    const struct ls_server_text *db = connection != NULL ? s->current_db(connection) : NULL;
+    void *connection = ls_symbols.current_db != NULL ? ls_server_connection() : NULL;
+    const struct ls_server_text *db = connection != NULL ? ls_symbols.current_db(connection) : NULL;
 
     return db != NULL && db->str != NULL && db->length > 0 &&
-           !s->lacks_access(connection, LS_SELECT_ACL, db->str, NULL, NULL, true, true);
+           has_privileges(LS_SELECT_ACL, db->str);
 }
 
 bool ls_refuse_checks_other_table(void)

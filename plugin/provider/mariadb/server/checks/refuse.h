@@ -19,6 +19,14 @@ bool ls_refuse_lacks_lock(const wsrep_key_t *keys, size_t count, bool held,
  * statement is checked too: a privilege must not depend on whether a refusal is ordered in time. */
 bool ls_refuse_definer(void);
 
+/* Whether the session is known to hold LOCK TABLES ... WRITE on this table, without an alias. */
+bool ls_refuse_has_write_lock(const struct ls_table_name *n);
+/* Whether it is known to have the privilege ALTER on all tables of this database. */
+bool ls_refuse_may_alter(const char *db);
+/* Whether the server uses its grant tables, and the session has the global privileges for which
+ * plugin/sql/late_refusals.h holds. It keeps its own copy of those, which no REVOKE changes. */
+bool ls_refuse_spares_session(void);
+
 /* The names in such a key. False for that of a whole database, whose table is empty. */
 bool ls_refuse_name_of(const wsrep_key_t *key, struct ls_table_name *out);
 

@@ -25,7 +25,7 @@ static const void *alter_algorithm, *time_zone, *wsrep_on, *sync_frm, *sync_binl
 static const void *timestamp, *secure_timestamp, *collations, *old_mode, *completion_type,
     *isolation;
 static const void *default_engine, *enforced_engine, *old_passwords;
-static const volatile char *global_tx_read_only, *global_wsrep_on;
+static const volatile char *global_tx_read_only, *global_wsrep_on, *skip_grant_tables;
 
 static const struct {
     const char *name;
@@ -127,6 +127,7 @@ void ls_session_find(void)
     wsrep_on = find_variable("wsrep_on");
     global_wsrep_on = find_global(wsrep_on);
     global_tx_read_only = find_global(find_variable("tx_read_only"));
+    skip_grant_tables = find_global(find_variable("skip_grant_tables"));
     sync_frm = find_variable("sync_frm");
     sync_binlog = find_variable("sync_binlog");
     timestamp = find_variable("timestamp");
@@ -196,6 +197,27 @@ enum ls_command ls_session_command(void)
         }
     }
     return LS_COMMAND_OTHER;
+}
+
+const char *ls_session_command_name(void)
+{
+    void *connection = ls_server_connection();
+
+    if (connection == NULL || !ls_session_shows_command()) {
+        return "";
+    }
+    const uintptr_t offset =
+        counter_offset("select") + (uintptr_t)ls_symbols.command_kind(connection) * COUNTER_SIZE;
+    const struct ls_server_status *s = ls_symbols.counters;
+    while (s->name != NULL && s->offset != offset) {
+        s++;
+    }
+    return s->name != NULL ? s->name : "";
+}
+
+bool ls_session_uses_grant_tables(void)
+{
+    return skip_grant_tables != NULL && *skip_grant_tables == 0;
 }
 
 /* Every series has the same number for it, so a node without patches knows this one command. */

@@ -18,6 +18,8 @@ void ls_session_find(void);
 bool ls_session_shows_command(void);
 /* As the server has parsed it, whatever its text looks like. */
 enum ls_command ls_session_command(void);
+/* Returns the name of that command's counter, such as "drop_view", or "" if it is unknown. */
+const char *ls_session_command_name(void);
 /* Whether that is CREATE TABLE. False if it cannot be read from this server. */
 bool ls_session_creates_table(void);
 /* Whether it is SET. */
@@ -84,6 +86,8 @@ bool ls_session_server_replicates(void);
 /* Returns the name of a global variable that keeps new sessions from replicated writes, or NULL.
  * Any thread may call it. */
 const char *ls_session_write_obstacle(void);
+/* Whether skip_grant_tables is known to be off. */
+bool ls_session_uses_grant_tables(void);
 /* sync_binlog is 1, or unknown. */
 bool ls_session_syncs_binlog(void);
 /* Whether completion_type is CHAIN, or unknown. */
