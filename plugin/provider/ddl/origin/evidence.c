@@ -2,17 +2,21 @@
 #include "plugin/provider/ddl/origin/evidence.h"
 
 #include "plugin/provider/ddl/failure.h"
+#include "plugin/provider/ddl/origin/dump_keys.h"
 #include "plugin/provider/ddl/origin/passwords.h"
 #include "plugin/provider/ddl/rules/error_classes.h"
 #include "plugin/provider/mariadb/formats/rewrite.h"
 #include "plugin/provider/mariadb/server/abi/server.h"
 #include "plugin/provider/mariadb/server/checks/accounts.h"
 #include "plugin/provider/mariadb/server/checks/refuse.h"
+#include "plugin/provider/mariadb/server/locks/table_locks.h"
+#include "plugin/provider/mariadb/server/schema/frm_file.h"
 #include "plugin/provider/mariadb/server/session/public_session.h"
 #include "plugin/provider/mariadb/server/session/session.h"
 #include "plugin/provider/mariadb/server/session/statement_session.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/sql/engines.h"
+#include "plugin/sql/late_refusals.h"
 
 #include "wsrep/base/alloc.h"
 #include "wsrep/base/assert.h"
@@ -50,6 +54,45 @@ static bool names_log_table(const struct ls_local_toi *t)
                                ls_note_names(t->note, t->note_size, "mysql", "slow_log").table);
 }
 
+struct view_sources {
+    struct ls_table_name view;
+    bool are_tables;
+};
+
+/* A routine's lock shows as one on mysql.proc. */
+static void check_source(void *ctx, const char *db, const char *table)
+{
+    struct view_sources *s = ctx;
+    struct ls_frm frm;
+
+    if (strcmp(db, s->view.db) != 0 || strcmp(table, s->view.table) != 0) {
+        s->are_tables &= strcmp(db, "mysql") != 0 && ls_frm_read(db, table, 0, &frm);
+    }
+}
+
+/* Whether a new view is known to use no other view and no routine. The server has locked those. */
+static bool reads_only_tables(struct ls_ddl_request *r)
+{
+    struct view_sources s = {.are_tables = true};
+
+    return ls_statement_session_is_known() &&
+           ls_statement_session_resolve(&ls_ddl_parse_utf8(&r->own)->object, &s.view) &&
+           ls_table_locks_each_of(ls_server_connection(), check_source, &s) && s.are_tables;
+}
+
+/* A replica's thread may repeat a statement that has failed. */
+static void read_late_refusal(struct ls_ddl_request *r, struct ls_ddl_facts *f)
+{
+    if (r->follows_primary || r->temporary != LS_TEMPORARY_NONE ||
+        r->passwords.found.secrecy != LS_SECRECY_NONE) {
+        return;
+    }
+    f->late_refusal = ls_late_refusal_of(ls_session_command_name(), &r->own.head);
+    f->is_administrator = f->late_refusal != LS_REFUSED_ANY_TIME && ls_refuse_spares_session();
+    f->has_binlog = ls_server_has_binlog();
+    f->reads_only_tables = f->late_refusal == LS_REFUSED_BY_SOURCES && reads_only_tables(r);
+}
+
 void ls_evidence_before(struct ls_provider *p, struct ls_ddl_request *r)
 {
     const enum ls_command command = r->command;
@@ -66,6 +109,10 @@ void ls_evidence_before(struct ls_provider *p, struct ls_ddl_request *r)
         f->limits_algorithm = t->shared_text != NULL || ls_session_limits_alter();
         f->names_second_table = ls_refuse_checks_other_table();
         f->exchanges = ls_refuse_exchanges();
+        f->switches_locked_keys =
+            ls_dump_keys_are_switched(&r->own.head, ls_ddl_request_altered(r));
+    } else if (command == LS_COMMAND_OTHER) {
+        read_late_refusal(r, f);
     }
     f->may_be_stale = command == LS_COMMAND_CREATE_TABLE && ls_refuse_may_be_like();
     if (r->temporary == LS_TEMPORARY_ONLY || r->write.is_preparation) {
