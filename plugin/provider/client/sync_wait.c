@@ -32,6 +32,8 @@
 
 #define FIRST_CHECK_US 1000 /* a read checks why it still waits, at intervals that double */
 #define CHECK_US 100000
+/* Shorter waits are usual on a node that is short of CPU, and are not worth a check there. */
+#define LONG_WAIT_US 16000
 /* It asks the leader again after this time, which must exceed any round trip. */
 static constexpr int64_t ASK_AGAIN_US = 1'000'000;
 
@@ -206,7 +208,8 @@ static bool is_only_behind_ddl(struct ls_provider *p, struct read *r, int64_t un
 static enum ls_rc await_applied(struct ls_provider *p, struct read *r)
 {
     enum ls_rc rc = ls_monitor_position(&p->apply_order) >= r->seqno ? LS_OK : LS_E_TIMEOUT;
-    int64_t slice_us = FIRST_CHECK_US, waiter;
+    const int64_t first_us = atomic_load(&p->queue.saves_cpu) ? LONG_WAIT_US : FIRST_CHECK_US;
+    int64_t slice_us = first_us, waiter;
     const bool holds_write = rc == LS_E_TIMEOUT && ls_session_command() == LS_COMMAND_ROWS;
 
     if (holds_write) {
@@ -217,13 +220,13 @@ static enum ls_rc await_applied(struct ls_provider *p, struct read *r)
         const int64_t until_us =
             now_us + slice_us < r->deadline_us ? now_us + slice_us : r->deadline_us;
 
-        rc = slice_us > FIRST_CHECK_US && is_only_behind_ddl(p, r, until_us)
+        rc = slice_us > first_us && is_only_behind_ddl(p, r, until_us)
                  ? LS_OK
                  : ls_monitor_wait(&p->apply_order, r->seqno, until_us, NULL, NULL);
         if (rc == LS_E_TIMEOUT && r->has_locks &&
             ls_running_waits_for_me(&p->running, r->seqno + 1, &waiter)) {
             rc = LS_E_BUSY;
-        } else if (rc == LS_E_TIMEOUT && ls_client_stops_waiting()) {
+        } else if (rc == LS_E_TIMEOUT && slice_us >= LONG_WAIT_US && ls_client_stops_waiting()) {
             rc = LS_E_INTERRUPTED;
         } else if (rc == LS_E_TIMEOUT && joins_table_locks(p)) {
             rc = LS_OK;
