@@ -249,17 +249,23 @@ static bool read_tail(int fd, struct tail *t)
 }
 
 /* RESET MASTER deletes the index, and creates it again. While the old one is open, the new one
- * cannot get its inode. */
+ * cannot get its inode. That is looked up only if the server has opened any file meanwhile. */
 enum ls_binlog_change ls_binlog_take_change(void)
 {
     static char path[PATH_MAX];
     static int known = -1;
     static struct tail seen;
+    static uint64_t opened_when_same; /* 0: none */
+    const uint64_t opened = ls_symbols.opened_files != NULL
+                                ? __atomic_load_n(ls_symbols.opened_files, __ATOMIC_ACQUIRE)
+                                : 0;
     struct tail now = {.offset = seen.offset};
-    const bool is_same = known >= 0 && ls_file_is_at(known, path);
+    const bool is_same =
+        known >= 0 && ((opened != 0 && opened == opened_when_same) || ls_file_is_at(known, path));
     uint64_t size = 0;
     int fd = -1;
 
+    opened_when_same = is_same ? opened : 0;
     if (is_same && read_tail(known, &now) && now.filled == seen.filled &&
         memcmp(now.bytes, seen.bytes, now.filled) == 0) {
         return LS_BINLOG_SAME;
