@@ -209,16 +209,27 @@ static bool has_table(const struct ls_merge *m, const struct ls_binlog_event *ma
     return false;
 }
 
-static bool fits(const struct ls_merge *m, const struct statement *s)
+/* Asks only once for a map of the open statement, because the test can cost a system call. */
+static bool has_children(struct ls_merge *m, const struct ls_binlog_event *map, size_t place)
+{
+    if (place == m->map_count) {
+        return passes(map, m->may_have_children);
+    }
+    m->is_childless[place] = m->is_childless[place] || !passes(map, m->may_have_children);
+    return !m->is_childless[place];
+}
+
+static bool fits(struct ls_merge *m, const struct statement *s)
 {
     size_t count = m->map_count;
 
     for (size_t i = 0; i < s->map_count; i++) {
-        const bool is_new = find_map(m, &s->maps[i]) == m->map_count;
+        const size_t place = find_map(m, &s->maps[i]);
+        const bool is_new = place == m->map_count;
 
         count += is_new;
         if ((is_new && has_table(m, &s->maps[i])) ||
-            ((int)s->kind != m->kind && passes(&s->maps[i], m->may_have_children))) {
+            ((int)s->kind != m->kind && has_children(m, &s->maps[i], place))) {
             return false;
         }
     }
@@ -237,6 +248,7 @@ static void add_statement(struct ls_merge *m, struct statement *s)
     for (size_t i = 0; i < s->map_count; i++) {
         places[i] = find_map(m, &s->maps[i]);
         if (places[i] == m->map_count) {
+            m->is_childless[m->map_count] = false;
             m->maps[m->map_count++] = s->maps[i];
         }
     }

@@ -32,6 +32,7 @@ struct ls_merge {
     int kind;                   /* enum ls_row_kind: that of its first event */
     size_t map_count;
     struct ls_binlog_event maps[LS_MERGE_TABLES];
+    bool is_childless[LS_MERGE_TABLES]; /* the test has said so of this map */
 };
 
 /* Adds events that were accepted. They must last until ls_merge_end(). */

@@ -28,6 +28,7 @@
 
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 
 /* ---- rows that fail after a crash ---- */
 
@@ -141,28 +142,56 @@ bool ls_reapply_failed(struct ls_provider *p, int64_t seqno, bool stored)
 
 /* Passes each row event to the rule, and finds the commit that a crash may have interrupted. */
 
+#define WALK_TABLES 8
+
+/* The applier has locked its tables, so what a walk has read of one stays true. */
 struct walk {
-    const uint8_t *map; /* the last one, whose table has `traits` */
-    bool has_links;
-    struct ls_table_traits traits;
-    uint64_t sought; /* a table's name */
+    struct walked_table {
+        struct ls_piece schema, name;
+        bool has_links;
+        struct ls_table_traits traits;
+    } tables[WALK_TABLES]; /* the last ones */
+    size_t table_count;
+    struct ls_table_traits traits; /* of the last event's table */
+    uint64_t sought;               /* a table's name */
     bool found;
 };
 
-/* Describes the event, and reads its table's traits. An insert needs no foreign keys, which saves
- * the lock on their list. */
-static struct ls_table_write describe(struct walk *w, const struct ls_row_event *e)
+static bool is_same_name(struct ls_piece a, struct ls_piece b)
 {
+    return a.len == b.len && memcmp(a.data, b.data, a.len) == 0;
+}
+
+/* An insert needs no foreign keys, which saves a system call and the lock on their list. */
+static struct ls_table_traits traits_of(struct walk *w, const struct ls_row_event *e)
+{
+    struct walked_table *t = NULL;
     struct ls_key_shape shape;
 
-    if (!e->inserts && (w->map != e->map.bytes || !w->has_links)) {
-        w->traits = ls_table_traits_get(e->schema, e->table);
-        w->has_links = true;
-    } else if (w->map != e->map.bytes) {
-        (void)ls_table_traits_get_index(e->schema, e->table, 0, &w->traits, &shape);
-        w->has_links = false;
+    for (size_t i = 0; t == NULL && i < w->table_count && i < WALK_TABLES; i++) {
+        if (is_same_name(w->tables[i].name, e->table) &&
+            is_same_name(w->tables[i].schema, e->schema)) {
+            t = &w->tables[i];
+        }
     }
-    w->map = e->map.bytes;
+    if (t == NULL) {
+        t = &w->tables[w->table_count++ % WALK_TABLES];
+        *t = (struct walked_table){.schema = e->schema, .name = e->table};
+        if (e->inserts) {
+            (void)ls_table_traits_get_index(e->schema, e->table, 0, &t->traits, &shape);
+        }
+    }
+    if (!e->inserts && !t->has_links) {
+        t->traits = ls_table_traits_get(e->schema, e->table);
+        t->has_links = true;
+    }
+    return t->traits;
+}
+
+/* Describes the event, and reads its table's traits. */
+static struct ls_table_write describe(struct walk *w, const struct ls_row_event *e)
+{
+    w->traits = traits_of(w, e);
     return (struct ls_table_write){
         .inserts = e->inserts,
         .updates = e->updates,

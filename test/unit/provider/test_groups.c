@@ -252,6 +252,8 @@ static void a_parent_keeps_the_kind_of_its_statement(void **state)
     expect_merged("a1 +1.", "p2 +2 *2.a1 -1.", "a1 p2 +1 +2 *2 -1.");
     expect_merged("a1 -1.", "p2 +2.p2 *2.", "a1 -1.p1 +1.p1 *1.");
     expect_merged("a1 +1.", "b3 p2 -3.", "a1 +1.b1 p2 -1.");
+    /* The parent takes the place of a table that had no children. */
+    expect_merged("a1 +1.a1 -1.", "p2 -2.p2 +2.", "a1 +1 -1.p1 -1.p1 +1.");
 }
 
 static void a_statement_has_each_table_once_and_not_too_many(void **state)
