@@ -243,7 +243,7 @@ static void wait_for_capacity(struct ls_engine *e, uint64_t size)
         e->submit.big_waiters--;
     } else {
         e->submit.small_waiters++;
-        ls_cond_wait_turn(&e->submit.capacity, &e->mutex);
+        ls_cond_wait(&e->submit.capacity, &e->mutex);
         e->submit.small_waiters--;
         e->submit.waking = false;
     }

@@ -96,6 +96,7 @@ ls_test(test_partition SOURCES net/test_partition.c net/fixture.c namespace.c LI
 ls_test(test_allow_list SOURCES net/test_allow_list.c net/fixture.c LINK ls_net PkgConfig::CMOCKA)
 ls_test(test_names SOURCES net/test_names.c net/fixture.c LINK ls_net PkgConfig::CMOCKA -Wl,--wrap=getaddrinfo -Wl,--wrap=ls_clock_us)
 ls_test(test_process SOURCES os/test_process.c LINK ls_os PkgConfig::CMOCKA)
+ls_test(test_cond SOURCES os/test_cond.c LINK ls_os PkgConfig::CMOCKA)
 ls_test(test_spawn SOURCES os/test_spawn.c LINK ls_os PkgConfig::CMOCKA)
 ls_test(test_address SOURCES os/test_address.c LINK ls_os PkgConfig::CMOCKA)
 ls_test(test_loop SOURCES os/test_loop.c LINK ls_os PkgConfig::CMOCKA)

@@ -1,18 +1,20 @@
-/* Threads, mutexes and condition variables over pthreads: see thread.h. */
+/* See thread.h. */
 #include "wsrep/os/thread.h"
 
 #include "wsrep/base/assert.h"
 #include "wsrep/os/clock.h"
 
 #include <errno.h>
+#include <limits.h>
+#include <linux/futex.h>
 #include <sched.h>
 #include <signal.h>
+#include <stdatomic.h>
 #include <stdio.h>
 #include <sys/resource.h>
+#include <sys/syscall.h>
 #include <time.h>
 #include <unistd.h>
-
-constexpr int64_t LOST_SIGNAL_US = 1'000'000;
 
 void ls_mutex_init(ls_mutex *m)
 {
@@ -43,54 +45,99 @@ void ls_mutex_unlock(ls_mutex *m)
     LS_ASSERT(rc == 0);
 }
 
+/* glibc's condition variables cost a further system call after each wait, because they mark the
+ * mutex as contended. Before 2.41 they also lose a signal now and then (its bug 25847).
+ *
+ * A waiter reads `signals` and then raises `sleepers`; a signal lowers `sleepers` and then raises
+ * `signals`. So a waiter whose count a signal has taken either does not fall asleep, or is among
+ * those of which the kernel wakes one. A wait that ends otherwise leaves its count behind, which
+ * costs a later signal one system call. */
+
 void ls_cond_init(ls_cond *c)
 {
-    pthread_condattr_t attr;
-    int rc = pthread_condattr_init(&attr);
-    LS_ASSERT(rc == 0);
-    rc = pthread_condattr_setclock(&attr, CLOCK_MONOTONIC);
-    LS_ASSERT(rc == 0);
-    rc = pthread_cond_init(c, &attr);
-    LS_ASSERT(rc == 0);
-    pthread_condattr_destroy(&attr);
+    atomic_init(&c->signals, 0);
+    atomic_init(&c->sleepers, 0);
 }
 
 void ls_cond_destroy(ls_cond *c)
 {
-    int rc = pthread_cond_destroy(c);
-    LS_ASSERT(rc == 0);
+    (void)c; /* the kernel keeps nothing for a futex without waiters */
+}
+
+/* Returns false if the deadline has passed. NULL: there is none. */
+static bool await_signal(ls_cond *c, ls_mutex *m, const struct timespec *deadline)
+{
+    const uint32_t seen = atomic_load(&c->signals);
+
+    atomic_fetch_add(&c->sleepers, 1);
+    ls_mutex_unlock(m);
+    int error;
+    do {
+        error = syscall(SYS_futex, &c->signals, FUTEX_WAIT_BITSET_PRIVATE, seen, deadline, NULL,
+                        FUTEX_BITSET_MATCH_ANY) == 0
+                    ? 0
+                    : errno;
+    } while (error == EINTR);
+    LS_ASSERT(error == 0 || error == EAGAIN || error == ETIMEDOUT);
+    ls_mutex_lock(m);
+    return error != ETIMEDOUT;
 }
 
 void ls_cond_wait(ls_cond *c, ls_mutex *m)
 {
-    int rc = pthread_cond_wait(c, m);
-    LS_ASSERT(rc == 0);
+    (void)await_signal(c, m, NULL);
 }
 
 bool ls_cond_wait_until(ls_cond *c, ls_mutex *m, int64_t deadline_us)
 {
-    struct timespec ts = {.tv_sec = deadline_us / 1000000,
-                          .tv_nsec = (deadline_us % 1000000) * 1000};
-    int rc = pthread_cond_timedwait(c, m, &ts);
-    LS_ASSERT(rc == 0 || rc == ETIMEDOUT);
-    return rc == 0;
+    const int64_t us = deadline_us > 0 ? deadline_us : 0;
+
+    return await_signal(c, m, &(struct timespec){us / 1'000'000, us % 1'000'000 * 1000});
 }
 
-void ls_cond_wait_turn(ls_cond *c, ls_mutex *m)
+/* Counts a signal if a thread may be waiting, and returns whether it has. */
+static bool count_signal(ls_cond *c)
 {
-    ls_cond_wait_until(c, m, ls_clock_us() + LOST_SIGNAL_US);
+    uint64_t sleepers = atomic_load(&c->sleepers);
+
+    while (sleepers > 0 && !atomic_compare_exchange_weak(&c->sleepers, &sleepers, sleepers - 1)) {
+    }
+    if (sleepers > 0) {
+        atomic_fetch_add(&c->signals, 1);
+    }
+    return sleepers > 0;
+}
+
+/* The kernel does not read the word. If its memory has another use by now, a waiter there wakes up
+ * without cause, which every user of a futex expects. */
+static void wake(const _Atomic uint32_t *word, int count)
+{
+    (void)syscall(SYS_futex, word, FUTEX_WAKE_PRIVATE, count);
 }
 
 void ls_cond_signal(ls_cond *c)
 {
-    int rc = pthread_cond_signal(c);
-    LS_ASSERT(rc == 0);
+    if (count_signal(c)) {
+        wake(&c->signals, 1);
+    }
+}
+
+void ls_cond_signal_and_unlock(ls_cond *c, ls_mutex *m)
+{
+    const _Atomic uint32_t *word = count_signal(c) ? &c->signals : NULL;
+
+    ls_mutex_unlock(m);
+    if (word != NULL) {
+        wake(word, 1);
+    }
 }
 
 void ls_cond_broadcast(ls_cond *c)
 {
-    int rc = pthread_cond_broadcast(c);
-    LS_ASSERT(rc == 0);
+    if (atomic_load(&c->sleepers) > 0 && atomic_exchange(&c->sleepers, 0) > 0) {
+        atomic_fetch_add(&c->signals, 1);
+        wake(&c->signals, INT_MAX);
+    }
 }
 
 void ls_thread_block_signals(sigset_t *old)

@@ -1,4 +1,4 @@
-/* Threads, mutexes and condition variables: thin wrappers over pthreads. Errors are assertions,
+/* Threads and mutexes, on pthreads, and condition variables, on futexes. Errors are assertions,
  * since each of them is a bug of ours. Timed waits use the monotonic clock. */
 #ifndef LS_OS_THREAD_H
 #define LS_OS_THREAD_H
@@ -8,11 +8,16 @@
 #include <stdint.h>
 
 typedef pthread_mutex_t ls_mutex;
-typedef pthread_cond_t ls_cond;
+typedef struct {
+    _Atomic uint32_t signals;  /* the futex; it counts those that may have had a waiter */
+    _Atomic uint64_t sleepers; /* no fewer than the waits that no signal has ended */
+} ls_cond;
 typedef pthread_t ls_thread;
 
 #define LS_MUTEX_STATIC PTHREAD_MUTEX_INITIALIZER
-#define LS_COND_STATIC PTHREAD_COND_INITIALIZER /* not for waits with a time limit */
+#define LS_COND_STATIC                                                                             \
+    {                                                                                              \
+    }
 void ls_mutex_init(ls_mutex *m);
 void ls_mutex_destroy(ls_mutex *m);
 void ls_mutex_lock(ls_mutex *m);
@@ -22,13 +27,11 @@ void ls_mutex_unlock(ls_mutex *m);
 void ls_cond_init(ls_cond *c);
 void ls_cond_destroy(ls_cond *c);
 void ls_cond_wait(ls_cond *c, ls_mutex *m);
-/* Waits like ls_cond_wait(), but returns within a second in any case. For a condition whose waiters
- * are woken one at a time, each waking the next: no such signal may be lost, and glibc before 2.41
- * occasionally loses one (its bug 25847). */
-void ls_cond_wait_turn(ls_cond *c, ls_mutex *m);
 /* Waits until signalled or ls_clock_us() reaches deadline_us; false when the deadline passed. */
 bool ls_cond_wait_until(ls_cond *c, ls_mutex *m, int64_t deadline_us);
 void ls_cond_signal(ls_cond *c);
+/* Signals, and unlocks before the waiter wakes up. The waiter may free both at once. */
+void ls_cond_signal_and_unlock(ls_cond *c, ls_mutex *m);
 void ls_cond_broadcast(ls_cond *c);
 
 /* Blocks signals before a thread is started, because they belong to the server. Faults stay
