@@ -215,6 +215,8 @@ void ls_engine_isolate(struct ls_engine *e, bool on);
  * refill the certification index, and carry their stored certification results. Without from_log it
  * is what follows the snapshot's base; earlier entries that were not taken yet are skipped. */
 enum ls_rc ls_engine_next(struct ls_engine *e, struct ls_stream_event *out);
+/* Takes the next event in the same way, but returns LS_E_BUSY instead of waiting for one. */
+enum ls_rc ls_engine_try_next(struct ls_engine *e, struct ls_stream_event *out);
 /* Gives the event's pin and config back; any thread, any order. The event struct may be a copy. */
 void ls_engine_event_done(struct ls_engine *e, struct ls_stream_event *ev);
 /* Interrupts the consumer's ls_engine_next(). */

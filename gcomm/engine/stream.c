@@ -259,7 +259,7 @@ static void await_change(struct ls_engine *e)
     }
 }
 
-static enum ls_rc next_event(struct ls_engine *e, struct ls_stream_event *out,
+static enum ls_rc next_event(struct ls_engine *e, bool waits, struct ls_stream_event *out,
                              struct ls_log_held *held)
 {
     struct stream *s = &e->stream;
@@ -277,8 +277,10 @@ static enum ls_rc next_event(struct ls_engine *e, struct ls_stream_event *out,
             rc = LS_OK;
         } else if (entry_is_next(s) && !atomic_load(&e->consumer_failed)) {
             rc = take_entry(e, out, held);
-        } else {
+        } else if (waits) {
             await_change(e);
+        } else {
+            break;
         }
     }
     ls_mutex_unlock(&s->mutex);
@@ -287,13 +289,13 @@ static enum ls_rc next_event(struct ls_engine *e, struct ls_stream_event *out,
 
 /* An ordered entry that cannot be read ends the membership: the loop sees the flag, drops what is
  * left of the stream and puts LEFT. */
-enum ls_rc ls_engine_next(struct ls_engine *e, struct ls_stream_event *out)
+static enum ls_rc take_next(struct ls_engine *e, bool waits, struct ls_stream_event *out)
 {
     struct ls_log_held held = {};
     enum ls_rc rc;
 
     for (;;) {
-        rc = next_event(e, out, &held);
+        rc = next_event(e, waits, out, &held);
         if (rc == LS_OK && out->type == LS_STREAM_ENTRY) {
             rc = complete_entry(e, out, &held);
             if (rc != LS_OK) {
@@ -309,6 +311,16 @@ enum ls_rc ls_engine_next(struct ls_engine *e, struct ls_stream_event *out)
         }
         atomic_store(&e->consumer_failed, true);
     }
+}
+
+enum ls_rc ls_engine_next(struct ls_engine *e, struct ls_stream_event *out)
+{
+    return take_next(e, true, out);
+}
+
+enum ls_rc ls_engine_try_next(struct ls_engine *e, struct ls_stream_event *out)
+{
+    return take_next(e, false, out);
 }
 
 void ls_engine_event_done(struct ls_engine *e, struct ls_stream_event *ev)

@@ -256,6 +256,9 @@ int64_t ls_log_first_seqno(struct ls_log *log);
 /* [R] Stores the certification result of a flushed entry, in place. It survives a process crash. An
  * index that the log does not hold is ignored. */
 void ls_log_set_verdict(struct ls_log *log, uint64_t index, enum ls_verdict verdict);
+/* [R] Stores the results of consecutive entries in the same way, with few writes. */
+void ls_log_set_verdicts(struct ls_log *log, uint64_t first, const enum ls_verdict *verdicts,
+                         size_t count);
 
 struct ls_log_stats {
     uint64_t bytes;         /* on disk, with the spare */

@@ -504,31 +504,81 @@ int64_t ls_log_first_seqno(struct ls_log *log)
     return last > base ? base + 1 : LS_SEQNO_UNDEFINED;
 }
 
-void ls_log_set_verdict(struct ls_log *log, uint64_t index, enum ls_verdict verdict)
+/* One write for several certification results copies at most so many bytes. */
+#define VERDICTS_SPAN 16384
+
+/* Returns the header of an entry whose result lies within VERDICTS_SPAN of `from`, in that segment.
+ * NULL: it does not, or its place is not at hand. */
+static const uint8_t *find_near(struct ls_log *log, const struct ls_segment *s, uint64_t index,
+                                const uint8_t *from)
 {
-    uint8_t code = ls_log_verdict_code((uint8_t)verdict);
+    const uint8_t *head = NULL;
+
+    ls_mutex_lock(&log->lock);
+    if (index > log->segments[0]->base.index && index <= log->last.index &&
+        find_segment(log, index) == s && s->spacing == 1) {
+        head = ls_offsets_find(s, index - s->base.index - 1).bytes;
+    }
+    ls_mutex_unlock(&log->lock);
+    return head != NULL &&
+                   (uintptr_t)head + LS_ENTRY_VERDICT_OFFSET - (uintptr_t)from < VERDICTS_SPAN
+               ? head
+               : NULL;
+}
+
+/* Stores the results of the first entries, as far as they lie close together in one segment, and
+ * returns how many those are. The bytes between them are written again as they are: nothing else
+ * changes a flushed entry. */
+static size_t store_verdicts(struct ls_log *log, uint64_t first, const enum ls_verdict *verdicts,
+                             size_t count)
+{
+    uint8_t copy[VERDICTS_SPAN];
     struct ls_error err;
     struct ls_offsets_way way;
     struct ls_entry found;
     const uint8_t *map;
-    struct ls_segment *s = hold_entry(log, index, &way, &map);
+    struct ls_segment *s = hold_entry(log, first, &way, &map);
 
     if (s == NULL) {
-        return;
+        return 1;
     }
-    const uint8_t *bytes = ls_offsets_follow(s, way);
-    uint64_t offset = (uint64_t)(bytes - map);
+    const uint8_t *head = ls_offsets_follow(s, way), *from = head + LS_ENTRY_VERDICT_OFFSET;
+    const bool is_found = way.skip == 0 || load_entry(log, s, head, first, &found);
+    size_t done = 0, size = 0;
+    bool differs = false;
+
+    while (is_found && head != NULL) {
+        const size_t at = (size_t)(head + LS_ENTRY_VERDICT_OFFSET - from);
+
+        memcpy(copy + size, from + size, at - size);
+        copy[at] = ls_log_verdict_code((uint8_t)verdicts[done++]);
+        differs = differs || copy[at] != from[at];
+        size = at + 1;
+        head = done < count ? find_near(log, s, first + done, from) : NULL;
+    }
     /* A lost certification result is computed again, so a failed write only costs time. The
      * reference keeps the writer from reusing these bytes for another entry meanwhile. */
-    if (bytes[LS_ENTRY_VERDICT_OFFSET] != code &&
-        (way.skip == 0 || load_entry(log, s, bytes, index, &found)) &&
-        ls_file_write_at(s->fd, &code, 1, offset + LS_ENTRY_VERDICT_OFFSET, s->path, &err) !=
-            LS_OK) {
+    if (differs &&
+        ls_file_write_at(s->fd, copy, size, (uint64_t)(from - map), s->path, &err) != LS_OK) {
         ls_warn("write-set log: cannot store the certification result of entry %" PRIu64
                 ": %s. It is computed again when needed. Check the disk",
-                index, err.text);
+                first, err.text);
     }
     ls_segment_unref(s);
+    return is_found ? done : 1;
+}
+
+void ls_log_set_verdicts(struct ls_log *log, uint64_t first, const enum ls_verdict *verdicts,
+                         size_t count)
+{
+    for (size_t done = 0; done < count;) {
+        done += store_verdicts(log, first + done, verdicts + done, count - done);
+    }
+}
+
+void ls_log_set_verdict(struct ls_log *log, uint64_t index, enum ls_verdict verdict)
+{
+    ls_log_set_verdicts(log, index, &verdict, 1);
 }
 
 void ls_log_get_stats(struct ls_log *log, struct ls_log_stats *out)

@@ -1,5 +1,8 @@
 /* Takes the ordered stream, certifies write-sets, wakes local transactions and queues the rest
- * for the appliers. It never waits for an applier; only the gate stops it. */
+ * for the appliers. It never waits for an applier; only the gate stops it.
+ *
+ * Committed write-sets that follow each other without a wait form a *burst*. Their certification
+ * results are stored together, and the appliers may be woken only at its end. */
 #include "plugin/provider/delivery/delivery.h"
 
 #include "plugin/provider/apply/cache_space.h"
@@ -34,6 +37,13 @@
 
 #define RETRY_US 10000
 #define OVERTAKEN_WARN_US 10000000
+#define BURST_ENTRIES 32
+
+struct burst {
+    uint64_t first; /* an index */
+    size_t count;
+    enum ls_verdict verdicts[BURST_ENTRIES];
+};
 
 /* Parses a write-set. A malformed one fails on every node alike, and its keys cannot enter the
  * index. */
@@ -150,7 +160,7 @@ static void decide_own(struct ls_provider *p, struct ls_trx *trx, const struct l
     }
     trx->aborted = trx->aborted || may_have_missed;
     ls_trx_decide(trx, res->pass, e->seqno, res->depends_on, e->index);
-    ls_mutex_unlock(&trx->lock);
+    ls_cond_signal_and_unlock(&trx->cond, &trx->lock);
 }
 
 static bool is_of_this_connection(const struct ls_provider *p, const struct ls_entry *e)
@@ -201,7 +211,11 @@ static void queue_foreign(struct ls_provider *p, struct ls_stream_event *ev, uin
     atomic_fetch_add(&p->counters.received, 1);
     atomic_fetch_add(&p->counters.received_bytes, e->size);
     ls_stall_note_queued(p, e->seqno, e->size);
-    ls_queue_put(&p->queue, &item);
+    if (ev->early) {
+        ls_queue_put(&p->queue, &item);
+    } else {
+        ls_queue_put_one_of_many(&p->queue, &item);
+    }
 }
 
 /* What delivery keeps of a write-set. Nothing here points into the payload, which may be freed as
@@ -351,7 +365,25 @@ static void deliver_filler(struct ls_provider *p, struct ls_stream_event *ev)
     }
 }
 
-static void deliver_entry(struct ls_provider *p, struct ls_engine *eng, struct ls_stream_event *ev)
+static bool joins_burst(const struct ls_stream_event *ev)
+{
+    return ev->type == LS_STREAM_ENTRY && ev->entry.type == LS_ENTRY_WRITESET && !ev->early;
+}
+
+/* A stored result also records that the entry is committed, for a start after a crash. It is stored
+ * after the waiters are woken: a result that a crash loses is computed again. */
+static void end_burst(struct ls_provider *p, struct ls_engine *eng, struct burst *b)
+{
+    if (b->count > 0) {
+        ls_queue_look_again(&p->queue);
+        ls_log_set_verdicts(ls_engine_log(eng), b->first, b->verdicts, b->count);
+        ls_engine_delivered(eng, b->first + b->count - 1);
+        b->count = 0;
+    }
+}
+
+static void deliver_entry(struct ls_provider *p, struct ls_engine *eng, struct burst *b,
+                          struct ls_stream_event *ev)
 {
     const struct ls_entry *e = &ev->entry;
     enum ls_verdict verdict = LS_VERDICT_PASS;
@@ -389,22 +421,28 @@ static void deliver_entry(struct ls_provider *p, struct ls_engine *eng, struct l
         ls_engine_delivered_early(eng, e->index, verdict);
         return;
     }
-    /* Also records that the entry is committed, for a start after a crash. It is stored after the
-     * waiter is woken: a result that a crash loses is computed again. */
-    ls_log_set_verdict(ls_engine_log(eng), e->index, verdict);
-    ls_engine_delivered(eng, e->index);
+    b->first = b->count == 0 ? e->index : b->first;
+    LS_ASSERT(e->index == b->first + b->count);
+    b->verdicts[b->count++] = verdict;
+    if (!joins_burst(ev) || b->count == BURST_ENTRIES) {
+        end_burst(p, eng, b);
+    }
 }
 
-static bool deliver(struct ls_provider *p, struct ls_engine *eng, struct ls_stream_event *ev)
+static bool deliver(struct ls_provider *p, struct ls_engine *eng, struct burst *b,
+                    struct ls_stream_event *ev)
 {
     bool more = true;
 
+    if (!joins_burst(ev)) {
+        end_burst(p, eng, b);
+    }
     switch (ev->type) {
     case LS_STREAM_CONNECTED:
         ls_membership_connected(p, ev);
         break;
     case LS_STREAM_ENTRY:
-        deliver_entry(p, eng, ev);
+        deliver_entry(p, eng, b, ev);
         ls_locks_delivered(p, ev->entry.index);
         ls_progress_queue(p, eng);
         break;
@@ -423,30 +461,46 @@ static bool deliver(struct ls_provider *p, struct ls_engine *eng, struct ls_stre
 }
 
 /* Skips an event instead of delivering it. This node gets the entry again when it rejoins. */
-static bool pass_over(struct ls_provider *p, struct ls_engine *eng, struct ls_stream_event *ev)
+static void pass_over(struct ls_engine *eng, struct ls_stream_event *ev)
 {
-    if (ev->type == LS_STREAM_LEFT) {
-        return deliver(p, eng, ev);
-    }
     if (ev->own != NULL) {
         ev->own->rejected(ev->own, LS_E_UNKNOWN);
     }
     ls_engine_event_done(eng, ev);
-    return true;
+}
+
+/* Takes the next event. The burst ends before this thread waits, at the gate or for that event. */
+static enum ls_rc take_event(struct ls_provider *p, struct ls_engine *eng, struct burst *b,
+                             bool *held, struct ls_stream_event *ev)
+{
+    const enum ls_rc rc =
+        b->count > 0 && !ls_gate_is_closed(p) ? ls_engine_try_next(eng, ev) : LS_E_BUSY;
+
+    if (rc != LS_OK) {
+        end_burst(p, eng, b);
+    }
+    if (rc != LS_E_BUSY) {
+        return rc;
+    }
+    *held = !ls_gate_pass(p) || *held;
+    return ls_engine_next(eng, ev);
 }
 
 void *ls_delivery_main(void *arg)
 {
     struct ls_provider *p = arg;
     struct ls_engine *eng = atomic_load(&p->link.engine); /* outlives this thread */
+    struct burst burst = {};
     bool more = true, held = false;
 
     while (more) {
         struct ls_stream_event ev;
-        held = !ls_gate_pass(p) || held;
-        enum ls_rc rc = ls_engine_next(eng, &ev);
-        if (rc == LS_OK) {
-            more = held ? pass_over(p, eng, &ev) : deliver(p, eng, &ev);
+        const enum ls_rc rc = take_event(p, eng, &burst, &held, &ev);
+
+        if (rc == LS_OK && held && ev.type != LS_STREAM_LEFT) {
+            pass_over(eng, &ev);
+        } else if (rc == LS_OK) {
+            more = deliver(p, eng, &burst, &ev);
         } else if (rc == LS_E_CLOSED) {
             more = false;
         } else if (rc != LS_E_INTERRUPTED) {

@@ -21,6 +21,14 @@ static bool must_deliver(const struct ls_provider *p)
            (atomic_load(&p->gate.victims) > 0 || atomic_load(&p->gate.votes_awaited) > 0);
 }
 
+bool ls_gate_is_closed(struct ls_provider *p)
+{
+    ls_mutex_lock(&p->lock);
+    const bool closed = is_closed(p);
+    ls_mutex_unlock(&p->lock);
+    return closed;
+}
+
 /* While the delivery thread is parked nothing new starts to apply, and local transactions wait in
  * certify. The cluster continues: the replication engine acknowledges new entries, and they wait in
  * the log. */

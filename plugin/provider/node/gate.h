@@ -8,6 +8,8 @@ struct ls_provider;
  * must stay unchanged to the end, because the lock on it lasts as long as the connection that
  * holds it. */
 bool ls_gate_pass(struct ls_provider *p);
+/* Whether ls_gate_pass() may have anything to do. */
+bool ls_gate_is_closed(struct ls_provider *p);
 /* Closes the gate during a mysqldump SST, which reads the tables one after the other. */
 void ls_gate_for_dump(struct ls_provider *p, bool on);
 /* Around a local TOI statement that already has the server's backup lock, as CREATE VIEW does. A

@@ -142,9 +142,9 @@ static void append(struct ls_queue *q, const struct ls_item *item, int64_t put_u
     }
 }
 
-void ls_queue_put(struct ls_queue *q, const struct ls_item *item)
+/* The lock is held, except while the overflow takes the item. */
+static void put(struct ls_queue *q, const struct ls_item *item)
 {
-    ls_mutex_lock(&q->lock);
     LS_ASSERT(!q->closed);
     sample(q);
     if (q->far == 0 && q->tail - q->head < LS_QUEUE_NEAR_ITEMS) {
@@ -156,7 +156,25 @@ void ls_queue_put(struct ls_queue *q, const struct ls_item *item)
         q->far++;
     }
     note_length(q);
+}
+
+void ls_queue_put(struct ls_queue *q, const struct ls_item *item)
+{
+    ls_mutex_lock(&q->lock);
+    put(q, item);
     release(q);
+}
+
+/* An applier that is woken now would take this thread's CPU, for a group of one. */
+void ls_queue_put_one_of_many(struct ls_queue *q, const struct ls_item *item)
+{
+    ls_mutex_lock(&q->lock);
+    put(q, item);
+    if (atomic_load(&q->saves_cpu)) {
+        ls_mutex_unlock(&q->lock);
+    } else {
+        release(q);
+    }
 }
 
 bool ls_queue_hand(struct ls_queue *q, const struct ls_item *item)
@@ -263,7 +281,7 @@ bool ls_queue_take(struct ls_queue *q, struct ls_item *item)
             continue;
         }
         q->sleepers++;
-        ls_cond_wait_turn(&q->cond, &q->lock);
+        ls_cond_wait(&q->cond, &q->lock);
         q->sleepers--;
         q->waking = false;
     }

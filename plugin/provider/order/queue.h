@@ -57,6 +57,9 @@ void ls_queue_destroy(struct ls_queue *q);
 void ls_queue_reopen(struct ls_queue *q, const char *dir);
 
 void ls_queue_put(struct ls_queue *q, const struct ls_item *item);
+/* Puts an item that others may follow at once. A node that is short of CPU wakes no applier for it,
+ * so call ls_queue_look_again() after the last. */
+void ls_queue_put_one_of_many(struct ls_queue *q, const struct ls_item *item);
 /* Blocks until there is something that the busy appliers would not get to soon. False when the
  * queue was closed. Each item that one got ends with ls_queue_done(). */
 bool ls_queue_take(struct ls_queue *q, struct ls_item *item);

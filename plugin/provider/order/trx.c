@@ -117,7 +117,6 @@ void ls_trx_decide(struct ls_trx *trx, bool pass, int64_t seqno, int64_t depends
     } else {
         ls_trx_move(trx, trx->aborted ? LS_TRX_MUST_REPLAY : LS_TRX_CERTIFIED);
     }
-    ls_cond_signal(&trx->cond);
 }
 
 static struct ls_trx_shard *shard_of(struct ls_trx_table *t, uint64_t id)

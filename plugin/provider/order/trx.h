@@ -195,7 +195,7 @@ enum ls_abort_action {
 };
 enum ls_abort_action ls_trx_abort(struct ls_trx *trx, int64_t bf_seqno);
 
-/* Sets the certification result, with the lock held. Wakes the client. */
+/* Sets the certification result, with the lock held. The caller wakes the client. */
 void ls_trx_decide(struct ls_trx *trx, bool pass, int64_t seqno, int64_t depends_on,
                    uint64_t index);
 

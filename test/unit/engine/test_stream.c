@@ -69,10 +69,36 @@ static void test_nothing_between_two_histories(void **state)
     free(e);
 }
 
+static void test_a_try_takes_only_what_is_committed(void **state)
+{
+    struct fixture *f = *state;
+    struct ls_engine *e = calloc(1, sizeof(*e));
+    struct ls_stream_event ev;
+
+    fixture_open(f);
+    fixture_append(f, 3, 10, 0);
+    fixture_flush(f);
+    e->log = f->log;
+    engine_stream_init(e);
+    put(e, LS_STREAM_CONNECTED, true);
+    assert_int_equal(next_type(e), LS_STREAM_CONNECTED);
+    for (uint64_t index = 1; index <= 2; index++) {
+        assert_int_equal(ls_engine_try_next(e, &ev), LS_E_BUSY);
+        engine_stream_commit(e, index);
+        assert_int_equal(ls_engine_try_next(e, &ev), LS_OK);
+        assert_int_equal(ev.entry.index, index);
+        ls_engine_event_done(e, &ev);
+    }
+    engine_stream_destroy(e);
+    free(e);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test_setup_teardown(test_nothing_between_two_histories, fixture_setup,
+                                        fixture_teardown),
+        cmocka_unit_test_setup_teardown(test_a_try_takes_only_what_is_committed, fixture_setup,
                                         fixture_teardown),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

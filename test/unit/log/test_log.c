@@ -233,6 +233,36 @@ static void test_verdicts(void **state)
     fixture_check_all(f, 300, 0);
 }
 
+/* They may span segments and long entries, and reach beyond the log at both ends. */
+static void test_several_verdicts(void **state)
+{
+    struct fixture *f = *state;
+    enum ls_verdict verdicts[620];
+    struct ls_log_stats stats;
+    struct ls_entry e;
+
+    fixture_open(f);
+    for (int i = 0; i < 6; i++) {
+        fixture_append(f, 99, 100 + 7 * (uint32_t)i, 0);
+        fixture_append(f, 1, 20000, 0);
+        fixture_flush(f);
+    }
+    ls_log_get_stats(f->log, &stats);
+    assert_true(stats.segments > 1);
+    for (size_t i = 0; i < 620; i++) {
+        verdicts[i] = i % 3 == 0 ? LS_VERDICT_FAIL : LS_VERDICT_PASS;
+    }
+    ls_log_set_verdicts(f->log, 0, verdicts, 450);
+    ls_log_set_verdicts(f->log, 451, verdicts + 451, 620 - 451);
+    for (int round = 0; round < 2; round++) {
+        for (uint64_t i = 1; i <= 600; i++) {
+            assert_true(ls_log_get(f->log, i, &e, NULL));
+            assert_int_equal(e.verdict, i == 450 ? LS_VERDICT_UNKNOWN : verdicts[i]);
+        }
+        fixture_check_reopened(f, 600, 0);
+    }
+}
+
 static void test_truncate(void **state)
 {
     struct fixture *f = *state;
@@ -605,6 +635,7 @@ int main(void)
         T(test_recycled_pages_are_written_whole),
         T(test_find_seqno),
         T(test_verdicts),
+        T(test_several_verdicts),
         T(test_truncate),
         T(test_truncated_entries_stay_away),
         T(test_torn_entry_behind_a_cut),

@@ -273,6 +273,43 @@ static void test_fewer_appliers_while_cpu_is_short(void **state)
     assert_true(is_another_woken(LS_QUEUE_SHARE_WHOLE / 4, 12));
 }
 
+static bool is_asleep(struct ls_queue *q)
+{
+    ls_mutex_lock(&q->lock);
+    const bool is = q->sleepers > 0 && !q->waking && ls_queue_length(q) == q->tail;
+    ls_mutex_unlock(&q->lock);
+    return is;
+}
+
+static void test_a_burst_wakes_at_its_end_while_cpu_is_short(void **state)
+{
+    for (int saves = 0; saves < 2; saves++) {
+        struct shared s = {.taken = THREADS - 1};
+        const struct ls_item item = item_of(LS_ITEM_APPLY, 1);
+        ls_thread applier;
+
+        ls_mutex_init(&s.lock);
+        ls_cond_init(&s.all_out);
+        ls_queue_init(&s.q);
+        ls_queue_reopen(&s.q, ".");
+        ls_queue_save_cpu(&s.q, saves);
+        assert_true(ls_thread_start(&applier, "applier", hold_main, &s));
+        while (!is_asleep(&s.q)) {
+            ls_thread_sleep(100);
+        }
+        ls_queue_put_one_of_many(&s.q, &item);
+        assert_int_equal(is_asleep(&s.q), saves);
+        if (saves) {
+            ls_queue_look_again(&s.q);
+        }
+        ls_thread_join(applier);
+        ls_queue_close(&s.q);
+        ls_queue_destroy(&s.q);
+        ls_cond_destroy(&s.all_out);
+        ls_mutex_destroy(&s.lock);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -282,6 +319,7 @@ int main(void)
         cmocka_unit_test(test_barriers_among_threads),
         cmocka_unit_test(test_burst_wakes_all),
         cmocka_unit_test(test_fewer_appliers_while_cpu_is_short),
+        cmocka_unit_test(test_a_burst_wakes_at_its_end_while_cpu_is_short),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
