@@ -32,7 +32,7 @@ install_server() {
         on "$1" /etc/mysql/debian-start
 }
 # The commands of the procedure, in its order.
-mapfile -t steps < <(sed -n '/^## Upgrade MariaDB to a point release/,/^## Upgrade MariaDB 10/s/^       //p' "$LS_ROOT/docs/operating/upgrade.md")
+mapfile -t steps < <(sed -n '/^## Upgrade MariaDB to a point release/,/^## Upgrade MariaDB to a newer/s/^       //p' "$LS_ROOT/docs/operating/upgrade.md")
 must [ "${#steps[@]}" -ge 5 ]
 must [ "$(status_of 1 lockstep_writer)" = ON ]
 for i in 2 3 1; do
