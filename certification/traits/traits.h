@@ -44,10 +44,12 @@ enum ls_trait {
 
 /* All zero describes a table of which nothing is known. */
 struct ls_table_traits {
-    uint64_t name;     /* a hash of it, the same on all nodes */
-    uint32_t has;      /* enum ls_trait */
-    bool is_converted; /* from another storage engine (plugin/sql/engines.h) */
-    uint64_t searched; /* the set of columns that its full-text indexes have (links.h) */
+    uint64_t name;            /* a hash of it, the same on all nodes */
+    uint32_t has;             /* enum ls_trait */
+    bool is_converted;        /* from another storage engine (plugin/sql/engines.h) */
+    bool has_simple_defaults; /* they call only what a simple write may (plugin/sql/simple_write.h)
+                               */
+    uint64_t searched;        /* the set of columns that its full-text indexes have (links.h) */
     struct ls_table_links links;
     struct ls_weighted_columns texts;
 };
