@@ -176,6 +176,7 @@ enum ls_pending_error {
 #define LS_DB_TYPE_CSV_DB 17
 #define LS_DB_TYPE_PARTITION_DB 20
 #define LS_DB_TYPE_ARIA 42
+#define LS_HA_READ_KEY_EXACT 0
 #define LS_HA_EXTRA_NO_READCHECK 5       /* follows the opening of a handler */
 #define LS_HA_EXTRA_NO_IGNORE_DUP_KEY 26 /* follows every copy */
 #define LS_HA_EXTRA_PREPARE_FOR_RENAME 42

@@ -18,6 +18,7 @@
 #include "plugin/provider/ddl/surveys.h"
 #include "plugin/provider/mariadb/hooks/hooks.h"
 #include "plugin/provider/mariadb/hooks/id_steps.h"
+#include "plugin/provider/mariadb/hooks/unwaited_write.h"
 #include "plugin/provider/mariadb/server/abi/server.h"
 #include "plugin/provider/mariadb/server/locks/victim.h"
 #include "plugin/provider/mariadb/server/session/client_errors.h"
@@ -307,7 +308,8 @@ static wsrep_status_t build(struct ls_provider *p, struct ls_trx *trx, uint32_t 
     }
     struct ls_writes writes = ls_writes_read(p, trx, *flags);
 
-    writes.objections.may_miss_conflict |= ls_locking_reads_are_overtaken(trx, *flags);
+    writes.objections.may_miss_conflict |=
+        ls_locking_reads_are_overtaken(trx, *flags) || ls_unwaited_write_is_doubtful();
     const struct ls_write_refusal refusal = ls_objections_judge(&writes.objections);
     wsrep_status_t rc = refusal.status;
 

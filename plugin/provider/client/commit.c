@@ -25,6 +25,7 @@
 #include "plugin/provider/mariadb/hooks/id_steps.h"
 #include "plugin/provider/mariadb/hooks/read_session.h"
 #include "plugin/provider/mariadb/hooks/statement_end.h"
+#include "plugin/provider/mariadb/hooks/unwaited_write.h"
 #include "plugin/provider/mariadb/server/abi/server.h"
 #include "plugin/provider/mariadb/server/applier/apply_failure.h"
 #include "plugin/provider/mariadb/server/applier/gtids.h"
@@ -426,10 +427,12 @@ static wsrep_status_t release(struct ls_provider *p, wsrep_ws_handle_t *handle, 
     bool may_commit = committed || trx->state == LS_TRX_LOST;
     ls_mutex_unlock(&trx->lock);
     *ending = lost ? ENDS_LOST : committed && aborted ? ENDS_REPLAYED : ENDS_PLAINLY;
+    /* Such a write may only have met an earlier commit, and it waits before its repetition. */
+    const bool has_competed = lost && !ls_unwaited_write_is_running();
     int64_t wait_us =
-        committed || lost ? ls_backoff_count(&p->client->backoff, lost, ls_clock_us()) : 0;
+        committed || has_competed ? ls_backoff_count(&p->client->backoff, lost, ls_clock_us()) : 0;
     wait_us += trx->fenced ? FENCED_PAUSE_US : 0;
-    if (lost) {
+    if (has_competed) {
         ls_id_steps_note_loss(trx->rows.tables, trx->rows.table_count);
     }
     if (committed) {
@@ -494,7 +497,9 @@ wsrep_status_t ls_commit_release(wsrep_t *self, wsrep_ws_handle_t *handle)
         ls_answer_await_unchanged(ls_node_of(self));
     }
     ls_read_session_release(!unchanged);
-    ls_autocommit_retry_decide();
+    if (!ls_unwaited_write_release(!unchanged)) {
+        ls_autocommit_retry_decide();
+    }
     ls_statement_end_answer(has_created);
     if (ending == ENDS_LOST) {
         ls_plain_answers_lost();

@@ -16,6 +16,7 @@
 #include "plugin/provider/mariadb/server/session/session.h"
 #include "plugin/provider/node/commit_wait.h"
 #include "plugin/provider/node/node.h"
+#include "plugin/provider/node/replica.h"
 #include "plugin/provider/node/state.h"
 #include "plugin/provider/recv/context.h"
 
@@ -36,13 +37,18 @@
 #define LONG_WAIT_US 16000
 /* It asks the leader again after this time, which must exceed any round trip. */
 static constexpr int64_t ASK_AGAIN_US = 1'000'000;
+/* A node whose appliers have not advanced for this long may be stalled. */
+static constexpr int64_t MOVING_US = 20'000;
+/* Another node that has written within this time will probably do so during a wait. */
+static constexpr int64_t WRITING_US = 100'000;
 
 struct read {
     int64_t seqno; /* that must be applied */
     int64_t deadline_us;
-    uint64_t question; /* its first to the other members; 0: none */
-    int64_t highest;   /* the commit that their answer has shown */
-    bool has_locks;    /* its statement has metadata locks already */
+    uint64_t question;       /* its first to the other members; 0: none */
+    int64_t highest;         /* the commit that their answer has shown */
+    bool has_locks;          /* its statement has metadata locks already */
+    const int64_t *has_read; /* the position at which it has read rows already, or NULL */
 };
 
 wsrep_status_t ls_sync_wait_last_committed(wsrep_t *self, wsrep_gtid_t *gtid)
@@ -203,8 +209,15 @@ static bool is_only_behind_ddl(struct ls_provider *p, struct read *r, int64_t un
     return highest < next;
 }
 
-/* Returns LS_E_INTERRUPTED if the client stops waiting, and LS_E_BUSY if it is in the way itself.
+/* A commit of this node is visible before it is acknowledged, so only the appliers' can be missed.
  */
+static bool may_have_missed(struct ls_provider *p, const struct read *r)
+{
+    return r->has_read != NULL && atomic_load(&p->stall.queued) > *r->has_read;
+}
+
+/* Returns LS_E_INTERRUPTED if the client stops waiting, and LS_E_BUSY if it is in the way itself,
+ * or must read its rows again. */
 static enum ls_rc await_applied(struct ls_provider *p, struct read *r)
 {
     enum ls_rc rc = ls_monitor_position(&p->apply_order) >= r->seqno ? LS_OK : LS_E_TIMEOUT;
@@ -224,7 +237,8 @@ static enum ls_rc await_applied(struct ls_provider *p, struct read *r)
                  ? LS_OK
                  : ls_monitor_wait(&p->apply_order, r->seqno, until_us, NULL, NULL);
         if (rc == LS_E_TIMEOUT && r->has_locks &&
-            ls_running_waits_for_me(&p->running, r->seqno + 1, &waiter)) {
+            (may_have_missed(p, r) ||
+             ls_running_waits_for_me(&p->running, r->seqno + 1, &waiter))) {
             rc = LS_E_BUSY;
         } else if (rc == LS_E_TIMEOUT && slice_us >= LONG_WAIT_US && ls_client_stops_waiting()) {
             rc = LS_E_INTERRUPTED;
@@ -273,13 +287,13 @@ static wsrep_status_t wait_causal(struct ls_provider *p, int timeout_s)
 
 static thread_local struct read locked_read;
 
-static enum ls_read_wait wait_with_locks(struct ls_provider *p, bool begins)
+/* A read begins while it has its locks, and resumes without them. */
+static enum ls_read_wait wait_with_locks(struct ls_provider *p, struct read *r)
 {
-    locked_read = begins ? (struct read){} : locked_read;
-    locked_read.has_locks = begins;
     ls_server_wait_begin();
-    enum ls_rc rc = begins ? begin_read(p, &locked_read, -1) : LS_OK;
-    rc = rc == LS_OK ? await_applied(p, &locked_read) : rc;
+    enum ls_rc rc = r->has_locks ? begin_read(p, r, -1) : LS_OK;
+    rc = rc == LS_OK ? await_applied(p, r) : rc;
+    rc = rc == LS_OK && may_have_missed(p, r) ? LS_E_BUSY : rc;
     ls_server_wait_end();
     if (rc == LS_E_NOT_PRIMARY || rc == LS_E_TIMEOUT) { /* the caller knows the other causes */
         fail_read(rc);
@@ -289,13 +303,42 @@ static enum ls_read_wait wait_with_locks(struct ls_provider *p, bool begins)
 
 static enum ls_read_wait begin_with_locks(void *p)
 {
-    return wait_with_locks(p, true);
+    locked_read = (struct read){.has_locks = true};
+    return wait_with_locks(p, &locked_read);
 }
 
 static enum ls_read_wait resume_without_locks(void *p)
 {
-    return wait_with_locks(p, false);
+    locked_read.has_locks = false;
+    return wait_with_locks(p, &locked_read);
 }
+
+/* ---- writes that put their wait off ---- */
+
+/* On a stalled node a write waits first, because that wait ends at a timeout and the one for the
+ * commit order does not. */
+static bool may_put_off(void *ctx, int64_t *applied)
+{
+    struct ls_provider *p = ctx;
+
+    *applied = ls_monitor_position(&p->apply_order);
+    return ls_state_accepts_writes(p) && !ls_replica_is(p) &&
+           (*applied >= atomic_load(&p->stall.queued) ||
+            ls_clock_us() - atomic_load(&p->stall.moving_us) < MOVING_US);
+}
+
+/* A wait that will probably end in a repetition is left to that repetition. */
+static enum ls_read_wait confirm(void *ctx, int64_t applied)
+{
+    struct ls_provider *p = ctx;
+    struct read r = {.has_locks = true, .has_read = &applied};
+
+    return may_have_missed(p, &r) || ls_clock_us() - atomic_load(&p->stall.moving_us) < WRITING_US
+               ? LS_READ_BLOCKS
+               : wait_with_locks(p, &r);
+}
+
+/* ---- pauses ---- */
 
 /* The pause itself waits until all that was delivered is applied. */
 void ls_sync_wait_before_pause(struct ls_provider *p)
@@ -341,7 +384,7 @@ static bool reads_under_lock(void *p)
 void ls_sync_wait_start(struct ls_provider *p)
 {
     static const struct ls_read_waiter waiter = {begin_with_locks, resume_without_locks,
-                                                 reads_under_lock};
+                                                 reads_under_lock, may_put_off, confirm};
 
     ls_read_session_watch(&waiter, p);
 }

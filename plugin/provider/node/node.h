@@ -297,6 +297,10 @@ struct ls_stall {
     /* The seqnos of the latest big write-sets of other nodes, a ring. */
     _Atomic int64_t big[LS_FITNESS_BIG_MAX];
     size_t big_count; /* [D] */
+    /* The last seqno that was queued for the appliers; and when one was, after they had advanced.
+     */
+    _Atomic int64_t queued, moving_us;
+    int64_t applied_then; /* [D] */
 };
 
 /* What ddl/build/builds.h and stall.h tell each other. */

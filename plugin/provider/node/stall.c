@@ -340,6 +340,13 @@ void ls_stall_note_error(struct ls_provider *p, int64_t seqno, unsigned code, co
 
 void ls_stall_note_queued(struct ls_provider *p, int64_t seqno, uint64_t size)
 {
+    const int64_t applied = ls_monitor_position(&p->apply_order);
+
+    if (applied != p->stall.applied_then) {
+        p->stall.applied_then = applied;
+        atomic_store(&p->stall.moving_us, ls_clock_us());
+    }
+    atomic_store(&p->stall.queued, seqno);
     if (size > LS_CORE_BIG_BYTES) {
         atomic_store(&p->stall.big[p->stall.big_count++ % LS_FITNESS_BIG_MAX], seqno);
     }

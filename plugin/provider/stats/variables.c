@@ -9,6 +9,7 @@
 #include "plugin/provider/ddl/compare.h"
 #include "plugin/provider/mariadb/hooks/generated_ids.h"
 #include "plugin/provider/mariadb/hooks/init_file.h"
+#include "plugin/provider/mariadb/hooks/unwaited_write.h"
 #include "plugin/provider/mariadb/server/abi/services.h"
 #include "plugin/provider/mariadb/server/schema/foreign_keys.h"
 #include "plugin/provider/mariadb/server/session/connections.h"
@@ -398,6 +399,8 @@ static json_t *builds_json(struct ls_provider *p)
     X(admits_plain, put_flag, in->all->stats.admits_plain)                                         \
     X(left_because, put_text, in->all->left_because)                                               \
     X(early_commits, put_count, atomic_load(&in->p->counters.early_commits))                       \
+    X(unwaited_writes, put_count, ls_unwaited_write_counts().committed)                            \
+    X(unwaited_repeats, put_count, ls_unwaited_write_counts().repeated)                            \
     X(batched_writesets, put_count, in->all->stats.batched)                                        \
     X(apply_groups, put_count, atomic_load(&in->p->apply->groups.applied))                         \
     X(apply_grouped_writesets, put_count, atomic_load(&in->p->apply->groups.members))              \

@@ -73,6 +73,15 @@ static bool read_id(const uint8_t *row, const struct ls_id_column *column, uint6
     return size > 0;
 }
 
+bool ls_generated_ids_needs_none(const struct ls_piece name[2], const uint8_t *row)
+{
+    struct ls_id_column column;
+    uint64_t id;
+
+    return ls_table_traits_get_id(name[0], name[1], 0, &column) &&
+           (column.type == 0 || (read_id(row, &column, &id) && id != 0));
+}
+
 static bool has_id(const uint8_t *row, const struct ls_id_column *column, uint64_t id)
 {
     const uint8_t *at = row + column->offset;

@@ -20,6 +20,8 @@ bool ls_generated_ids_see_inserts(void);
 bool ls_generated_ids_find(void);
 /* Whether the server has generated an id for the row that this handler is writing. */
 bool ls_generated_ids_are_in_row(const void *handler);
+/* Whether the server will generate no id for this row of the table. */
+bool ls_generated_ids_needs_none(const struct ls_piece name[2], const uint8_t *row);
 /* Each takes the result of InnoDB's handler for this row, and returns the one for the server. */
 int ls_generated_ids_check_insert(void *handler, const uint8_t *row, int error);
 int ls_generated_ids_check_update(void *handler, const uint8_t *row, int error);

@@ -12,6 +12,7 @@
 #include "plugin/provider/mariadb/hooks/sequence_values.h"
 #include "plugin/provider/mariadb/hooks/session_end.h"
 #include "plugin/provider/mariadb/hooks/table_build.h"
+#include "plugin/provider/mariadb/hooks/unwaited_write.h"
 #include "plugin/provider/mariadb/server/abi/series.h"
 #include "plugin/provider/mariadb/server/abi/slot_table.h"
 #include "plugin/provider/mariadb/server/abi/symbols.h"
@@ -26,12 +27,21 @@
 
 static atomic_bool is_hooked;
 
+#define RETURN_IF_FAILED(call)                                                                     \
+    do {                                                                                           \
+        const int failure = (call);                                                                \
+        if (failure != 0) {                                                                        \
+            return failure;                                                                        \
+        }                                                                                          \
+    } while (false)
+
 /* ---- rows that change ---- */
 
 static int write_row(void *handler, const uint8_t *row)
 {
     ls_slot_note(LS_SLOT_WRITE);
     ls_first_attempt_note();
+    RETURN_IF_FAILED(ls_unwaited_write_before_insert(handler, row));
     if (ls_outsiders_refuse_row(handler)) {
         return LS_HA_ERR_INTERNAL_ERROR;
     }
@@ -39,7 +49,7 @@ static int write_row(void *handler, const uint8_t *row)
     if (!ls_table_build_admits_row(handler)) {
         return LS_HA_ERR_ABORTED_BY_USER;
     }
-    const int error = ls_usual.write(handler, row);
+    const int error = ls_unwaited_write_after(ls_usual.write(handler, row));
 
     if (error == 0 && ls_row_faults_refuse_insert(handler, ls_generated_ids_are_in_row(handler))) {
         return LS_HA_ERR_INTERNAL_ERROR;
@@ -62,6 +72,7 @@ static int update_row(void *handler, const uint8_t *before, const uint8_t *after
     int error;
 
     ls_slot_note(LS_SLOT_UPDATE);
+    RETURN_IF_FAILED(ls_unwaited_write_before_change(handler));
     if (ls_sequence_values_refuse_row(handler) || ls_outsiders_refuse_row(handler)) {
         return LS_HA_ERR_INTERNAL_ERROR;
     }
@@ -72,7 +83,7 @@ static int update_row(void *handler, const uint8_t *before, const uint8_t *after
         error = ls_table_build_admits_row(handler) ? ls_usual.update(handler, before, after)
                                                    : LS_HA_ERR_ABORTED_BY_USER;
     }
-    error = ls_generated_ids_check_update(handler, after, error);
+    error = ls_generated_ids_check_update(handler, after, ls_unwaited_write_after(error));
     if (error == 0) {
         ls_locking_reads_note_write(handler, before);
     }
@@ -82,6 +93,7 @@ static int update_row(void *handler, const uint8_t *before, const uint8_t *after
 static int delete_row(void *handler, const uint8_t *row)
 {
     ls_slot_note(LS_SLOT_DELETE);
+    RETURN_IF_FAILED(ls_unwaited_write_before_change(handler));
     if (ls_outsiders_refuse_row(handler) || ls_row_faults_refuse_delete(handler)) {
         return LS_HA_ERR_INTERNAL_ERROR;
     }
@@ -89,7 +101,7 @@ static int delete_row(void *handler, const uint8_t *row)
     if (!ls_table_build_admits_row(handler)) {
         return LS_HA_ERR_ABORTED_BY_USER;
     }
-    const int error = ls_usual.remove(handler, row);
+    const int error = ls_unwaited_write_after(ls_usual.remove(handler, row));
 
     if (error == 0) {
         ls_locking_reads_note_write(handler, row);
@@ -121,7 +133,8 @@ static int lock(void *handler, void *connection, int type)
         ls_locked_handlers_remove(handler);
         return ls_usual.lock(handler, connection, type);
     }
-    int error = ls_read_session_lock(connection, handler, type);
+    RETURN_IF_FAILED(ls_unwaited_write_before_other());
+    int error = ls_read_session_lock(connection, handler, type, ls_unwaited_write_begin);
     if (error == 0 && (error = ls_usual.lock(handler, connection, type)) == 0) {
         ls_locking_reads_note_lock(handler, type);
         ls_locked_handlers_add(handler);
@@ -169,10 +182,15 @@ static bool alter_in_place(void *handler, void *table, void *change)
 /* ---- rows that are read ---- */
 
 /* Makes a call that returns a row, which a locking read then claims. */
-#define RETURN_READ(handler, row, call)                                                            \
+#define RETURN_CLAIMED(handler, row, call)                                                         \
     const bool locks = ls_locking_reads_begin(handler);                                            \
     const int error = (call);                                                                      \
     return locks ? ls_locking_reads_end(handler, row, error) : error
+
+/* The same for a call that no write makes without its causal wait. */
+#define RETURN_READ(handler, row, call)                                                            \
+    RETURN_IF_FAILED(ls_unwaited_write_before_other());                                            \
+    RETURN_CLAIMED(handler, row, call)
 
 static int init_scan(void *handler, bool scans)
 {
@@ -196,13 +214,16 @@ static int init_index(void *handler, unsigned index, bool sorted)
 {
     ls_slot_note(LS_SLOT_INDEX_INIT);
     ls_row_search_forget(handler);
+    ls_unwaited_write_note_index(index);
     return ls_usual.init_index(handler, index, sorted);
 }
 
 static int find(void *handler, uint8_t *row, const void *key, unsigned long parts, int how)
 {
     ls_slot_note(LS_SLOT_INDEX_FIND);
-    RETURN_READ(handler, row, ls_usual.find(handler, row, key, parts, how));
+    RETURN_IF_FAILED(ls_unwaited_write_before_find(handler, parts, how));
+    RETURN_CLAIMED(handler, row,
+                   ls_unwaited_write_after(ls_usual.find(handler, row, key, parts, how)));
 }
 
 static int find_last(void *handler, uint8_t *row, const void *key, unsigned long parts)

@@ -4,6 +4,7 @@
 
 #include "plugin/provider/mariadb/hooks/parsed.h"
 #include "plugin/provider/mariadb/hooks/slots.h"
+#include "plugin/provider/mariadb/hooks/unwaited_write.h"
 #include "plugin/provider/mariadb/hooks/write_statement.h"
 #include "plugin/provider/mariadb/server/abi/server.h"
 #include "plugin/provider/mariadb/server/abi/slot_table.h"
@@ -17,6 +18,7 @@ static void (*_Atomic follower)(void);
 static bool clean_up(void *statement, bool ends_settings)
 {
     ls_slot_note(LS_SLOT_PREPARED);
+    ls_unwaited_write_end_execution();
     const bool has_failed = ls_symbols.clean_statement(statement, ends_settings);
     void (*fn)(void) = atomic_load(&follower);
 

@@ -221,12 +221,8 @@ static int error_of_failed_wait(void)
 
 /* Returns 0, or the handler's error. An applier that needs the locks aborts and kills the statement
  * before it waits for them. One that is queued behind a LOCK TABLES does neither. */
-static int wait_at_table(const struct ls_read_waiter *w, void *connection)
+static int end_wait(void *connection, enum ls_read_wait result)
 {
-    const enum ls_read_wait result = !ls_read_session_waits() || w->has_current_lock(waiter_ctx)
-                                         ? LS_READ_CURRENT
-                                         : w->wait(waiter_ctx);
-
     if (result == LS_READ_CURRENT) {
         return 0;
     }
@@ -236,6 +232,44 @@ static int wait_at_table(const struct ls_read_waiter *w, void *connection)
     }
     blocker = ls_session_command() == LS_COMMAND_ROWS ? connection : NULL;
     return yield(connection);
+}
+
+static bool needs_wait(const struct ls_read_waiter *w)
+{
+    return ls_read_session_waits() && !w->has_current_lock(waiter_ctx);
+}
+
+static int wait_at_table(const struct ls_read_waiter *w, void *connection)
+{
+    return needs_wait(w) ? end_wait(connection, w->wait(waiter_ctx)) : 0;
+}
+
+bool ls_read_session_may_put_off(int64_t *applied)
+{
+    const struct ls_read_waiter *w = atomic_load(&waiter);
+
+    return w != NULL && w->may_put_off(waiter_ctx, applied);
+}
+
+enum ls_read_wait ls_read_session_confirm(int64_t applied)
+{
+    const struct ls_read_waiter *w = atomic_load(&waiter);
+
+    return w != NULL ? w->confirm(waiter_ctx, applied) : LS_READ_FAILED;
+}
+
+int ls_read_session_wait_late(void *connection, const int64_t *applied)
+{
+    const struct ls_read_waiter *w = atomic_load(&waiter);
+    const int error = end_wait(connection, applied != NULL ? ls_read_session_confirm(*applied)
+                                           : w != NULL     ? w->wait(waiter_ctx)
+                                                           : LS_READ_FAILED);
+
+    if (error == 0) {
+        ls_wait_state_set(connection, (struct ls_wait_state){
+                                          LS_WAIT_OVER, ls_symbols.transaction_id(connection)});
+    }
+    return error;
 }
 
 /* At a sequence's first open the server holds the sequence's own lock, and reads its row without a
@@ -322,7 +356,7 @@ static uint64_t join_transaction(void *connection, const void *handler, bool wri
 }
 
 static int wait_before_rows(const struct ls_read_waiter *w, void *connection, const void *handler,
-                            bool writes)
+                            bool writes, bool (*puts_off)(void *connection, const void *handler))
 {
     const uint64_t id = join_transaction(connection, handler, writes);
 
@@ -339,7 +373,13 @@ static int wait_before_rows(const struct ls_read_waiter *w, void *connection, co
     const bool is_explicit = ls_symbols.test_options(connection, LS_OPTION_BEGIN) != 0;
     const struct ls_wait_step step = ls_wait_state_step(
         ls_wait_state_get(connection), is_explicit ? LS_WAIT_TABLE_AFTER_BEGIN : LS_WAIT_TABLE, id);
-    const int error = step.waits ? wait_at_table(w, connection) : 0;
+    const bool waits = step.waits && needs_wait(w);
+
+    if (waits && writes && puts_off(connection, handler)) {
+        ls_wait_state_set(connection, (struct ls_wait_state){});
+        return 0;
+    }
+    const int error = waits ? end_wait(connection, w->wait(waiter_ctx)) : 0;
 
     ls_wait_state_set(connection, error == 0 ? step.next : (struct ls_wait_state){});
     return error;
@@ -414,7 +454,8 @@ static bool is_replicated(void *connection)
            ls_symbols.is_local(connection) && ls_symbols.replicates(connection);
 }
 
-int ls_read_session_lock(void *connection, const void *handler, int type)
+int ls_read_session_lock(void *connection, const void *handler, int type,
+                         bool (*puts_off)(void *connection, const void *handler))
 {
     const struct ls_read_waiter *w = atomic_load(&waiter);
 
@@ -428,7 +469,7 @@ int ls_read_session_lock(void *connection, const void *handler, int type)
     if (type == LS_F_WRLCK && ls_server_autocommit_is_off()) {
         ls_server_join_innodb(ls_symbols.find_engine(NULL, LS_DB_TYPE_INNODB));
     }
-    return wait_before_rows(w, connection, handler, type == LS_F_WRLCK);
+    return wait_before_rows(w, connection, handler, type == LS_F_WRLCK, puts_off);
 }
 
 void ls_read_session_use(void *connection, const void *handler, int type)

@@ -7,6 +7,8 @@
 #ifndef LS_PROVIDER_MARIADB_HOOKS_READ_SESSION_H
 #define LS_PROVIDER_MARIADB_HOOKS_READ_SESSION_H
 
+#include <stdint.h>
+
 /* Returns whether the server's call for a causal wait needs one. If so, call the second function
  * with its result. That returns whether the server must ask again for the next statement of the
  * same request, which it does if it gets no position. */
@@ -33,14 +35,25 @@ struct ls_read_waiter {
     enum ls_read_wait (*resume)(void *ctx);
     /* Whether the session holds a lock under which it needs no wait. */
     bool (*has_current_lock)(void *ctx);
+    /* Whether a write may put its wait off at present. Sets the position that it will read. */
+    bool (*may_put_off)(void *ctx, int64_t *applied);
+    /* Makes that wait afterwards. LS_READ_BLOCKS: what was read at this position may be stale. */
+    enum ls_read_wait (*confirm)(void *ctx, int64_t applied);
 };
 
 /* Names the functions that wait for a client's thread. NULL ends that. */
 void ls_read_session_watch(const struct ls_read_waiter *waiter, void *ctx);
 
 /* For the hook on external_lock(), when a statement takes a table with a lock of this type. Returns
- * 0, or a handler's error. */
-int ls_read_session_lock(void *connection, const void *handler, int type);
+ * 0, or a handler's error. Before a write waits, `puts_off` is asked whether it goes without. */
+int ls_read_session_lock(void *connection, const void *handler, int type,
+                         bool (*puts_off)(void *connection, const void *handler));
+/* These two call the waiter's functions of the same names. */
+bool ls_read_session_may_put_off(int64_t *applied);
+enum ls_read_wait ls_read_session_confirm(int64_t applied);
+/* Makes the wait that a running statement has put off. `applied` is NULL unless it has read or
+ * written rows. Returns 0, or a handler's error. */
+int ls_read_session_wait_late(void *connection, const int64_t *applied);
 /* For the hook on start_stmt(), with its type, when a statement uses a table that is locked. */
 void ls_read_session_use(void *connection, const void *handler, int type);
 /* For the first hook, when the statement releases a table or has failed to take one. */

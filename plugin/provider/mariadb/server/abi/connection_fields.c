@@ -17,6 +17,7 @@
 
 #define TRIAL_ERROR 5
 #define TRIAL_STATUS 7
+#define STACK_MAX 131072 /* bytes of the calls between a statement and a handler */
 
 /* Offsets in a connection; 0: unknown. */
 static _Atomic size_t error_at, retries_at, insert_id_at, row_count_at, client_flag_at, counters_at;
@@ -172,6 +173,41 @@ uint64_t *ls_connection_last_insert_id(void *connection)
 int64_t *ls_connection_row_count(void *connection)
 {
     return field(connection, row_count_at);
+}
+
+/* The observer is a variable of a function that has called this one. */
+static bool has_open(const struct ls_server_open_tables *state, const void *table)
+{
+    return state->table == table &&
+           (uintptr_t)state->observer - (uintptr_t)__builtin_frame_address(0) < STACK_MAX;
+}
+
+static size_t find_open_tables(void *connection, const void *table)
+{
+    const size_t size = ls_server_connection_size(connection);
+    size_t found = 0, count = 0;
+
+    for (size_t at = sizeof(void *); size <= LS_THD_WORDS_MAX * sizeof(void *) &&
+                                     at + sizeof(struct ls_server_open_tables) <= size;
+         at += sizeof(void *)) {
+        if (has_open(field(connection, at), table)) {
+            found = at;
+            count++;
+        }
+    }
+    return count == 1 ? found : 0;
+}
+
+void *ls_connection_observer(void *connection, const void *handler)
+{
+    static _Atomic size_t tables_at;
+    const void *table = ((const struct ls_server_handler *)handler)->table;
+
+    if (tables_at == 0) {
+        tables_at = find_open_tables(connection, table);
+    }
+    const struct ls_server_open_tables *state = field(connection, tables_at);
+    return state != NULL && has_open(state, table) ? state->observer : NULL;
 }
 
 const char *ls_connection_counters(void *connection)

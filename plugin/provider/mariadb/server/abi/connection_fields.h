@@ -24,6 +24,10 @@ uint64_t *ls_connection_last_insert_id(void *connection);
 /* Finds the value of ROW_COUNT(). */
 int64_t *ls_connection_row_count(void *connection);
 
+/* Finds the Reprepare_observer of the prepared statement that has opened only this handler's table.
+ */
+void *ls_connection_observer(void *connection, const void *handler);
+
 /* What a statement that has succeeded reports: as ROW_COUNT(), and to its client. */
 struct ls_row_counts {
     int64_t function;

@@ -227,6 +227,12 @@ struct ls_server_diagnostics {
     uint8_t flags[2][4];
 };
 
+/* The beginning of an Open_tables_state, which is a base of the connection */
+struct ls_server_open_tables {
+    void *observer;    /* a Reprepare_observer, while a prepared statement is executed */
+    const void *table; /* the one that was opened last */
+};
+
 /* An Ha_trx_info: a storage engine's part in a statement or a transaction */
 struct ls_server_engine_part {
     const void *next, *engine;

@@ -156,6 +156,8 @@ typedef void ls_server_error_handler(unsigned code, const char *text, unsigned l
     FN(LS_FOR_SAFETY, row_count, "_ZN19Item_func_row_count7val_intEv", long long, void *item)      \
     FN(LS_FOR_SAFETY, error_text, "thd_get_error_message", char *, const void *thd)                \
     FN(LS_FOR_SAFETY, raise_error, "my_error", void, unsigned code, unsigned long flags, ...)      \
+    FN(0, prepare_again, "_ZN18Reprepare_observer12report_errorEP3THD", bool, void *observer,      \
+       void *thd)                                                                                  \
     /* DDL that this server refuses changes no node */                                             \
     FN(LS_FOR_SAFETY, status, "thd_current_status", int, void *thd)                                \
     FN(LS_FOR_SAFETY, command_kind, "thd_sql_command", int, const void *thd)                       \

@@ -7,6 +7,7 @@
 #include "plugin/provider/mariadb/server/schema/frm_file.h"
 #include "plugin/provider/mariadb/server/session/session.h"
 #include "plugin/sql/engines.h"
+#include "plugin/sql/simple_write.h"
 
 #include <stdatomic.h>
 #include <string.h>
@@ -14,7 +15,7 @@
 #define SETS 4096
 #define WAYS 4
 #define TEXT_WORDS (sizeof(struct ls_weighted_columns) / sizeof(uint64_t))
-#define WORDS (5 + TEXT_WORDS)
+#define WORDS (6 + TEXT_WORDS)
 #define SPREAD UINT64_C(0x9e3779b97f4a7c15) /* so that changes of two words do not cancel out */
 
 static struct slot {
@@ -28,7 +29,8 @@ struct answer {
     struct ls_key_shape shape;
     uint64_t name, searched;
     uint32_t has;
-    bool is_converted;
+    bool is_converted, has_simple_defaults;
+    uint64_t unique_parts;
     uint8_t index_count; /* of the table */
     struct ls_id_column id;
     struct ls_weighted_columns texts;
@@ -46,12 +48,13 @@ static void pack(const struct answer *a, uint64_t words[WORDS])
     words[0] = s->head | (uint64_t)s->tail << 16 | (uint64_t)s->spaces << 32 |
                (uint64_t)s->trim << 48 | bit(s->unique, 56) | bit(s->absent, 57) |
                bit(s->hashed, 58) | bit(a->id.is_unique, 59) | bit(a->id.is_in_index, 60) |
-               bit(a->is_converted, 61);
+               bit(a->is_converted, 61) | bit(a->has_simple_defaults, 62);
     words[1] = s->opaque;
     words[2] = a->name;
     words[3] = a->has | (uint64_t)a->index_count << 32 | (uint64_t)a->id.type << 40 |
                (uint64_t)a->id.offset << 48;
     words[4] = a->searched;
+    words[5] = a->unique_parts;
     memcpy(&words[WORDS - TEXT_WORDS], &a->texts, sizeof(a->texts));
 }
 
@@ -74,6 +77,8 @@ static struct answer unpack(const uint64_t words[WORDS])
                            .searched = words[4],
                            .has = (uint32_t)words[3],
                            .is_converted = (w >> 61 & 1) != 0,
+                           .has_simple_defaults = (w >> 62 & 1) != 0,
+                           .unique_parts = words[5],
                            .index_count = (uint8_t)(words[3] >> 32),
                            .id = {.type = (uint8_t)(words[3] >> 40),
                                   .offset = (uint16_t)(words[3] >> 48),
@@ -153,12 +158,15 @@ static bool read_file(struct ls_piece schema, struct ls_piece table, uint8_t ind
                            .name = ls_foreign_keys_name(path),
                            .has = frm.traits,
                            .is_converted = frm.average_row_length == LS_ENGINES_LABEL_NUMBER,
+                           .has_simple_defaults = (frm.of_defaults & ~LS_SIMPLE_WRITE_TRAITS) == 0,
                            .searched = frm.searched,
                            .index_count = (uint8_t)frm.index_count,
                            .id = frm.id,
                            .texts = frm.texts};
     if (frm.has_index) {
         out->shape = ls_key_shape_of(&frm.index);
+        out->unique_parts =
+            frm.index.unique && !frm.index.hashed ? (UINT64_C(1) << frm.index.part_count) - 1 : 0;
     }
     return true;
 }
@@ -183,6 +191,7 @@ static bool look_up(struct ls_piece schema, struct ls_piece table, uint8_t index
     /* Digests begin with any of 256 bytes, which the entry of the first index answers for. */
     if (find(first, out) && index_number >= out->index_count) {
         out->shape = (struct ls_key_shape){.absent = true};
+        out->unique_parts = 0;
         return true;
     }
     if (!read_file(schema, table, index_number, out)) {
@@ -208,6 +217,7 @@ bool ls_table_traits_get_index(struct ls_piece schema, struct ls_piece table, ui
     *traits = (struct ls_table_traits){.name = answer.name,
                                        .has = answer.has,
                                        .is_converted = answer.is_converted,
+                                       .has_simple_defaults = answer.has_simple_defaults,
                                        .searched = answer.searched,
                                        .texts = answer.texts};
     *shape = answer.shape;
@@ -222,6 +232,14 @@ bool ls_table_traits_get_id(struct ls_piece schema, struct ls_piece table, uint8
 
     *id = found ? answer.id : (struct ls_id_column){};
     return found;
+}
+
+uint64_t ls_table_traits_unique_parts(struct ls_piece schema, struct ls_piece table,
+                                      uint8_t index_number)
+{
+    struct answer answer;
+
+    return look_up(schema, table, index_number, &answer) ? answer.unique_parts : 0;
 }
 
 struct ls_table_traits ls_table_traits_get(struct ls_piece schema, struct ls_piece table)

@@ -29,6 +29,11 @@ bool ls_table_traits_get_index(struct ls_piece schema, struct ls_piece table, ui
 bool ls_table_traits_get_id(struct ls_piece schema, struct ls_piece table, uint8_t index_number,
                             struct ls_id_column *id);
 
+/* Returns a bit for each column of a unique index, from the lowest, in the same way. 0: the index
+ * is not unique, or the definition cannot be read. */
+uint64_t ls_table_traits_unique_parts(struct ls_piece schema, struct ls_piece table,
+                                      uint8_t index_number);
+
 /* Invalidates all entries, at the end of a TOI statement. A foreign key check reads the
  * parent without opening its file, and may have read it in the middle of that statement. */
 void ls_table_traits_forget(void);

@@ -30,9 +30,11 @@ static void note_table(void *has_sequence, const char *db, const char *table)
 
 static bool is_shown_as_id(void *connection, volatile uint64_t *word)
 {
+    const uint64_t id = *word;
+
     *word = TRIAL_ID;
     const bool is_shown = ls_symbols.transaction_id(connection) == TRIAL_ID;
-    *word = LS_NO_TRANSACTION;
+    *word = id;
     return is_shown;
 }
 
@@ -43,12 +45,13 @@ static void *find_transaction(uint64_t *connection)
         copy != NULL
             ? ls_foreign_peek(connection, copy, LS_THD_WORDS_MAX * sizeof(*copy)) / sizeof(*copy)
             : 0;
+    const uint64_t id = ls_symbols.transaction_id(connection);
     uint64_t *found = NULL;
 
     for (size_t i = 0; found == NULL && i + LS_TRANSACTION_ID_WORD < words; i++) {
         const uint64_t distance = (uintptr_t)(connection + i) - copy[i + LS_TRANSACTION_OWNER_WORD];
 
-        if (copy[i + LS_TRANSACTION_ID_WORD] == LS_NO_TRANSACTION && distance > 0 &&
+        if (copy[i + LS_TRANSACTION_ID_WORD] == id && distance > 0 &&
             distance < LS_TRANSACTION_WITHIN &&
             is_shown_as_id(connection, connection + i + LS_TRANSACTION_ID_WORD)) {
             found = connection + i;
@@ -58,7 +61,7 @@ static void *find_transaction(uint64_t *connection)
     return found;
 }
 
-/* The connection must have no transaction, unless the offset is known. */
+/* The caller has the connection's lock, unless the offset is known. */
 static void *transaction_of(void *connection)
 {
     if (atomic_load(&offset) == 0) {
@@ -75,6 +78,21 @@ void ls_transaction_id_end_committed(void *connection)
     if (ls_symbols.end_transaction != NULL && atomic_load(&offset) != 0 &&
         strcmp(ls_symbols.transaction_state(connection), "committed") == 0) {
         (void)ls_symbols.end_transaction(transaction_of(connection));
+    }
+}
+
+void ls_transaction_id_end_failed(void *connection)
+{
+    const char *state = ls_symbols.transaction_state(connection);
+
+    if (strcmp(state, "aborted") != 0 && strcmp(state, "must_abort") != 0) {
+        return;
+    }
+    ls_symbols.lock(connection);
+    void *transaction = transaction_of(connection);
+    ls_symbols.unlock(connection);
+    if (transaction != NULL) {
+        (void)ls_symbols.end_transaction(transaction);
     }
 }
 

@@ -23,6 +23,10 @@ uint64_t ls_transaction_id_begin(void *connection);
  * statement would then write in the committed transaction, and abort the server. */
 void ls_transaction_id_end_committed(void *connection);
 
+/* Ends the connection's transaction if it was rolled back or aborted, as the server would after the
+ * statement. */
+void ls_transaction_id_end_failed(void *connection);
+
 /* Begins a transaction and sets *id, if this thread's statement has opened a sequence. Call it for
  * a key that arrives without a transaction's id; `key` may be NULL.
  *
