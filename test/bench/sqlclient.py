@@ -7,6 +7,8 @@ import ctypes.util
 
 OPT_CONNECT_TIMEOUT = 0
 OPT_READ_TIMEOUT = 11
+TYPE_LONGLONG = 8
+PREPARED_MAX = 100
 
 
 def library():
@@ -14,11 +16,19 @@ def library():
     for name in ("mysql_init", "mysql_real_connect", "mysql_store_result", "mysql_fetch_row"):
         getattr(found, name).restype = ctypes.c_void_p
     found.mysql_fetch_row.restype = ctypes.POINTER(ctypes.c_char_p)
-    found.mysql_error.restype = ctypes.c_char_p
+    found.mysql_error.restype = found.mysql_stmt_error.restype = ctypes.c_char_p
+    found.mysql_stmt_init.restype = ctypes.c_void_p
     return found
 
 
 LIBRARY = library()
+
+
+class Parameter(ctypes.Structure):
+    """A MYSQL_BIND."""
+
+    _fields_ = [("unused", ctypes.c_void_p * 2), ("value", ctypes.POINTER(ctypes.c_int64)),
+                ("unused_too", ctypes.c_void_p * 9), ("type", ctypes.c_int), ("rest", ctypes.c_void_p)]
 
 
 class SqlError(Exception):
@@ -31,6 +41,7 @@ class Connection:
     """seconds: until it is there; answer_seconds: for each statement, 0 is no limit."""
 
     def __init__(self, socket, seconds=5, answer_seconds=0, user="root"):
+        self.prepared = {}
         self.handle = ctypes.c_void_p(LIBRARY.mysql_init(None))
         for option, value in (OPT_CONNECT_TIMEOUT, seconds), (OPT_READ_TIMEOUT, answer_seconds):
             LIBRARY.mysql_options(self.handle, option, ctypes.byref(ctypes.c_uint(value)))
@@ -59,7 +70,33 @@ class Connection:
         LIBRARY.mysql_free_result(result)
         return rows
 
+    def write(self, statement: str, numbers: list[int], is_prepared: bool) -> int:
+        """Puts the numbers in place of the statement's question marks, and returns how many rows it has changed."""
+        if not is_prepared:
+            self.execute(statement.replace("?", "%d") % tuple(numbers))
+            return LIBRARY.mysql_affected_rows(self.handle)
+        is_new = statement not in self.prepared
+        if is_new and len(self.prepared) == PREPARED_MAX:
+            self.forget_prepared()
+        handle = self.prepared.pop(statement, None) or ctypes.c_void_p(LIBRARY.mysql_stmt_init(self.handle))
+        text = statement.encode()
+        values = (Parameter * len(numbers))(*(Parameter(value=ctypes.pointer(ctypes.c_int64(n)), type=TYPE_LONGLONG)
+                                              for n in numbers))
+        if not (is_new and LIBRARY.mysql_stmt_prepare(handle, text, ctypes.c_ulong(len(text)))):
+            self.prepared[statement] = handle
+            if not (LIBRARY.mysql_stmt_bind_param(handle, values) & 1 or LIBRARY.mysql_stmt_execute(handle)):
+                return LIBRARY.mysql_stmt_affected_rows(handle)
+        error = SqlError(LIBRARY.mysql_stmt_errno(handle), LIBRARY.mysql_stmt_error(handle).decode(errors="replace"))
+        if statement not in self.prepared:
+            LIBRARY.mysql_stmt_close(handle)
+        raise error
+
+    def forget_prepared(self) -> None:
+        while self.prepared:
+            LIBRARY.mysql_stmt_close(self.prepared.popitem()[1])
+
     def close(self):
         if self.handle:
             LIBRARY.mysql_close(self.handle)
+            self.forget_prepared()
             self.handle = None

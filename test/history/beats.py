@@ -21,9 +21,9 @@ class Filler(Client):
 class Counter(Client):
     """Sums the growth of its node's counters, which a restart sets back."""
 
-    def __init__(self, *args: object) -> None:
+    def __init__(self, *args: object, names: tuple[str, ...] = (BATCHED, GROUPED, SAVEPOINTS)) -> None:
         super().__init__(*args)
-        self.sums = dict.fromkeys((BATCHED, GROUPED, SAVEPOINTS), 0)
+        self.sums = dict.fromkeys(names, 0)
         self.last = dict(self.sums)
 
     def step(self) -> None:
@@ -47,4 +47,4 @@ def make_clients(shared: Shared, sockets: dict[int, str]) -> list[Client]:
 
 def most(clients: list[Client], name: str) -> int:
     """By the node that has counted most. A leader counts the batched write-sets of its followers again."""
-    return max(client.sums[name] for client in clients if isinstance(client, Counter))
+    return max(client.sums.get(name, 0) for client in clients if isinstance(client, Counter))
