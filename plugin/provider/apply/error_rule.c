@@ -2,8 +2,8 @@
  * vote, because a vote can discard an acknowledged commit. */
 #include "plugin/provider/apply/error_rule.h"
 
-#include "plugin/provider/ddl/rules/error_classes.h"
 #include "plugin/provider/mariadb/server/schema/table_files.h"
+#include "plugin/records/error_classes.h"
 #include "plugin/server/constants.h"
 
 #include <errno.h>

@@ -2,11 +2,11 @@
 #include "plugin/provider/ddl/failure.h"
 
 #include "plugin/provider/apply/open_creations.h"
-#include "plugin/provider/ddl/rules/error_classes.h"
 #include "plugin/provider/ddl/run.h"
 #include "plugin/provider/mariadb/hooks/stored_position.h"
 #include "plugin/provider/mariadb/server/applier/apply_failure.h"
 #include "plugin/provider/node/node.h"
+#include "plugin/records/error_classes.h"
 #include "plugin/records/facts.h"
 #include "plugin/server/constants.h"
 

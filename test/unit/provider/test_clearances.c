@@ -1,11 +1,11 @@
 /* The bytes around a TOI statement: clearances, outcomes, notes and rewritten events. */
 #include "plugin/binlog/events.h"
-#include "plugin/provider/ddl/rules/error_classes.h"
 #include "plugin/provider/ddl/rules/outcomes.h"
 #include "plugin/provider/mariadb/formats/rewrite.h"
 #include "plugin/provider/mariadb/server/schema/definitions.h"
 #include "plugin/provider/order/ballot.h"
 #include "plugin/records/clearances.h"
+#include "plugin/records/error_classes.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

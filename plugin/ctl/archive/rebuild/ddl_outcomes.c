@@ -4,6 +4,7 @@
 #include "plugin/ctl/archive/log/changes.h"
 #include "plugin/ctl/cli/moment.h"
 #include "plugin/ctl/cli/output.h"
+#include "plugin/records/error_classes.h"
 #include "plugin/records/vote.h"
 #include "plugin/sql/lexer.h"
 #include "wsrep/base/alloc.h"
@@ -197,20 +198,46 @@ static bool is_logged_number(const struct ls_ending *e, uint32_t error)
     return error != 0 && (error == e->origin_error || error == e->other_error);
 }
 
-/* Without patches the answer has no number, but the server's report of the failure has that of each
- * condition. */
-static bool is_logged_error(const struct ls_ending *e, const struct ls_feed_answer *a)
+/* Returns the next number in the server's report of a failure, and advances *text; 0: no more.
+ * Without patches an answer has no other. */
+static uint32_t next_reported(const char **text)
 {
     static const char label[] = " Error_code: ";
+    const char *at = strstr(*text, label);
+
+    if (at == NULL) {
+        return 0;
+    }
+    *text = at + strlen(label);
+    return (uint32_t)strtoul(*text, NULL, 10);
+}
+
+static bool is_logged_error(const struct ls_ending *e, const struct ls_feed_answer *a)
+{
     bool is_logged =
         (e->vote != LS_VOTE_SUCCESS && e->vote == a->vote) || is_logged_number(e, a->error);
+    const char *text = a->error == 0 ? a->text : "";
 
-    for (const char *at = a->text;
-         a->error == 0 && !is_logged && (at = strstr(at, label)) != NULL;) {
-        at += strlen(label);
-        is_logged = is_logged_number(e, (uint32_t)strtoul(at, NULL, 10));
+    for (uint32_t error; !is_logged && (error = next_reported(&text)) != 0;) {
+        is_logged = is_logged_number(e, error);
     }
     return is_logged;
+}
+
+/* A node orders a hidden error after the statement has ended (rule 33), so a crash of all that have
+ * executed it can lose that entry. A view then lies between the statement and its commit cut. Such
+ * an error says that an object exists or is missing, which follows from the data, and not from this
+ * machine. Any other goes to a vote, and an outage before its result leaves a RECOVERED entry. */
+static bool may_be_lost_error(const struct ls_ending *e, const struct ls_feed_answer *a)
+{
+    const char *text = a->error == 0 ? a->text : "";
+    uint32_t error = a->error != 0 ? a->error : next_reported(&text);
+    bool may_be_lost = !has_error(e) && e->view != 0 && error != 0;
+
+    for (; may_be_lost && error != 0; error = next_reported(&text)) {
+        may_be_lost = ls_refusal_is_of_object(error);
+    }
+    return may_be_lost;
 }
 
 /* An applier also reports an error that the server clears, as it does for ALTER TABLE IF EXISTS
@@ -269,6 +296,12 @@ enum ls_rc ls_ddl_outcomes_compare(const struct ls_rulings *r, const struct ls_t
         if (++*failed_alike <= FAILURES_NAMED) {
             ls_ctl_warn("Seqno %" PRId64 " %s, as it did in the cluster", t->seqno, text.text);
         }
+        return LS_OK;
+    }
+    if (!succeeded && may_be_lost_error(&t->ending, a)) {
+        ls_ctl_warn("Seqno %" PRId64 " %s. The membership changed before the nodes could log how "
+                    "it ended, so the restore takes that for the cluster's error, and goes on",
+                    t->seqno, text.text);
         return LS_OK;
     }
     ls_ctl_buf_add(&text, ", but ");

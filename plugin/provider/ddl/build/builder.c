@@ -4,7 +4,6 @@
 #include "plugin/provider/apply/context.h"
 #include "plugin/provider/ddl/build/holders.h"
 #include "plugin/provider/ddl/build/work.h"
-#include "plugin/provider/ddl/rules/error_classes.h"
 #include "plugin/provider/mariadb/formats/rewrite.h"
 #include "plugin/provider/mariadb/formats/summary.h"
 #include "plugin/provider/mariadb/hooks/binlog.h"
@@ -18,6 +17,7 @@
 #include "plugin/provider/node/fatal.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/order/trx.h"
+#include "plugin/records/error_classes.h"
 #include "plugin/server/constants.h"
 
 #include "wsrep/base/alloc.h"

@@ -2,10 +2,10 @@
 #include "plugin/provider/ddl/build/builds.h"
 
 #include "plugin/provider/apply/context.h"
-#include "plugin/provider/ddl/rules/error_classes.h"
 #include "plugin/provider/mariadb/formats/summary.h"
 #include "plugin/provider/mariadb/server/abi/server.h"
 #include "plugin/provider/node/node.h"
+#include "plugin/records/error_classes.h"
 #include "plugin/records/note.h"
 
 #include "wsrep/base/alloc.h"

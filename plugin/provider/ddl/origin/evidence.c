@@ -4,7 +4,6 @@
 #include "plugin/provider/ddl/failure.h"
 #include "plugin/provider/ddl/origin/dump_keys.h"
 #include "plugin/provider/ddl/origin/passwords.h"
-#include "plugin/provider/ddl/rules/error_classes.h"
 #include "plugin/provider/mariadb/formats/rewrite.h"
 #include "plugin/provider/mariadb/server/abi/server.h"
 #include "plugin/provider/mariadb/server/checks/accounts.h"
@@ -15,6 +14,7 @@
 #include "plugin/provider/mariadb/server/session/session.h"
 #include "plugin/provider/mariadb/server/session/statement_session.h"
 #include "plugin/provider/node/node.h"
+#include "plugin/records/error_classes.h"
 #include "plugin/sql/engines.h"
 #include "plugin/sql/late_refusals.h"
 

@@ -1,7 +1,6 @@
 /* See passwords.h. */
 #include "plugin/provider/ddl/origin/passwords.h"
 
-#include "plugin/provider/ddl/rules/error_classes.h"
 #include "plugin/provider/mariadb/formats/rewrite.h"
 #include "plugin/provider/mariadb/server/abi/server.h"
 #include "plugin/provider/mariadb/server/abi/structs.h"
@@ -11,6 +10,7 @@
 #include "plugin/provider/mariadb/server/session/session.h"
 #include "plugin/provider/mariadb/server/session/statement_session.h"
 #include "plugin/provider/mariadb/server/sql/nested_sql.h"
+#include "plugin/records/error_classes.h"
 
 #include "wsrep/base/alloc.h"
 #include "wsrep/base/text.h"

@@ -2,10 +2,10 @@
  * a failed fragment it commits the removal of the earlier ones, so there only the error shows. */
 #include "plugin/provider/mariadb/server/applier/apply_failure.h"
 
-#include "plugin/provider/ddl/rules/error_classes.h"
 #include "plugin/provider/mariadb/server/abi/server.h"
 #include "plugin/provider/mariadb/server/abi/symbols.h"
 #include "plugin/provider/mariadb/server/session/session.h"
+#include "plugin/records/error_classes.h"
 
 #include "plugin/server/constants.h"
 #include "wsrep/base/text.h"

@@ -1,11 +1,11 @@
 /* Compares the digests of the accounts before the statement and after its refusal. */
 #include "plugin/provider/mariadb/server/checks/accounts.h"
 
-#include "plugin/provider/ddl/rules/error_classes.h"
 #include "plugin/provider/mariadb/formats/summary.h"
 #include "plugin/provider/mariadb/server/abi/server.h"
 #include "plugin/provider/mariadb/server/applier/apply_failure.h"
 #include "plugin/provider/mariadb/server/schema/digest.h"
+#include "plugin/records/error_classes.h"
 #include "plugin/sql/statement.h"
 
 #include "wsrep/base/alloc.h"

@@ -1,5 +1,5 @@
 /* Classes of the server's errors. */
-#include "plugin/provider/ddl/rules/error_classes.h"
+#include "plugin/records/error_classes.h"
 
 #include "plugin/server/constants.h"
 
@@ -49,7 +49,7 @@ static bool is_among(unsigned error, const unsigned *errors, size_t count)
     return false;
 }
 
-bool ls_refusal_is_of_existence(unsigned error)
+bool ls_refusal_is_of_object(unsigned error)
 {
     static const unsigned errors[] = {
         /* database */
@@ -74,16 +74,19 @@ bool ls_refusal_is_of_existence(unsigned error)
         /* account, privilege */
         LS_ER_CANNOT_USER, LS_ER_NONEXISTING_GRANT, LS_ER_NONEXISTING_TABLE_GRANT,
         LS_ER_NONEXISTING_PROC_GRANT,
-        /* all accounts, under skip-grant-tables */
-        LS_ER_OPTION_PREVENTS_STATEMENT,
         /* server */
         LS_ER_FOREIGN_SERVER_EXISTS, LS_ER_FOREIGN_SERVER_DOESNT_EXIST,
         /* loadable function, plugin */
-        LS_ER_UDF_EXISTS, LS_ER_PLUGIN_INSTALLED,
-        /* a table that is not replicated, under STRICT_REPLICATION */
-        LS_ER_GALERA_REPLICATION_NOT_SUPPORTED};
+        LS_ER_UDF_EXISTS, LS_ER_PLUGIN_INSTALLED};
 
     return is_among(error, errors, sizeof(errors) / sizeof(errors[0]));
+}
+
+/* skip-grant-tables hides all accounts, and STRICT_REPLICATION a table that is not replicated. */
+bool ls_refusal_is_of_existence(unsigned error)
+{
+    return ls_refusal_is_of_object(error) || error == LS_ER_OPTION_PREVENTS_STATEMENT ||
+           error == LS_ER_GALERA_REPLICATION_NOT_SUPPORTED;
 }
 
 bool ls_refusal_is_of_password(unsigned error)

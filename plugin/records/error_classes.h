@@ -1,7 +1,7 @@
 /* Which of the server's errors a TOI statement can have on its origin alone. An error does not say
  * what the statement has changed before (plugin/records/step.h). */
-#ifndef LS_PROVIDER_DDL_RULES_ERROR_CLASSES_H
-#define LS_PROVIDER_DDL_RULES_ERROR_CLASSES_H
+#ifndef LS_RECORDS_ERROR_CLASSES_H
+#define LS_RECORDS_ERROR_CLASSES_H
 
 enum ls_refusal {
     LS_REFUSAL_NONE,    /* success, or an error that all equal nodes get */
@@ -13,8 +13,10 @@ enum ls_refusal ls_refusal_of(unsigned error);
 /* Whether the error says that a table is missing, also one below a view. */
 bool ls_refusal_misses_table(unsigned error);
 
-/* Whether it says that an object is there already, or is not there. On one node only, that follows
- * from a change without replication, which is what wsrep_ignore_apply_errors is for. */
+/* Whether it says that an object is there already, or is not there. */
+bool ls_refusal_is_of_object(unsigned error);
+/* The same, or that a setting hides the object. On one node only, that follows from a change
+ * without replication, which is what wsrep_ignore_apply_errors is for. */
 bool ls_refusal_is_of_existence(unsigned error);
 /* Whether it says that a password or its plugin is not accepted. */
 bool ls_refusal_is_of_password(unsigned error);
