@@ -1,4 +1,4 @@
-# The default size of the tests, for each push and pull request.
+# The sizes `scripts/test` and `scripts/test rest`, for each push and pull request.
 name: CI
 
 on:

@@ -42,6 +42,13 @@ need() {
 # clang_tool NAME: the one of release 22, because each release formats and judges differently.
 clang_tool() { command -v "$1-22" || die "$1-22 is missing (scripts/install-deps installs it)"; }
 
+# use_system_python DIRECTORY: python3 is Debian's from now on, by a link there. That one has the packages that the tests
+# install, and a version manager's wrapper in front of it takes five times as long to start.
+use_system_python() {
+    mkdir -p "$1" && ln -s /usr/bin/python3 "$1/" 2>/dev/null
+    [ ! -x "$1/python3" ] || PATH=$1:$PATH
+}
+
 # tracked PATTERN...: files of the checkout, whoever owns it.
 tracked() { git -c safe.directory="$LS_ROOT" -C "$LS_ROOT" ls-files "$@"; }
 

@@ -22,14 +22,26 @@ cluster_prepare() {
 }
 
 cluster_launch() {
-    local i
+    local i script=$LS_WORK/machine/local_sst status=0
     node_start 1 --wsrep-new-cluster || return 1
+    if can_copy_locally; then
+        install -m 755 "$LS_ROOT/scripts/lib/local_sst" "$script" && install -d -m 777 "$LS_WORK/machine/joiners" || return 1
+    fi
     for i in $(seq 2 "$NODES"); do
         node_launch "$i"
     done
     for i in $(seq 2 "$NODES"); do
-        node_wait "$i" || return 1
+        node_wait "$i" || { status=1 && break; }
     done
+    rm -rf "$script" "$LS_WORK/machine/joiners"
+    return "$status"
+}
+
+# With FIRST_SST=local, new nodes get their data by local_sst. That knows no binary log, TLS, or files outside the data directory.
+can_copy_locally() {
+    local more='^ *(log[-_]bin *(=|$)|(innodb|aria)[-_].*dir|!include)|socket\.ssl|sst\.'
+    [[ ${FIRST_SST:-} = local && $SST = rsync && $PROFILE = default && ! -e $LS_WORK/n2/started ]] &&
+        ! grep -qE "$more" "$LS_WORK"/n?/my.cnf
 }
 
 # cluster_start N: the first bootstraps, the others join through a state transfer.

@@ -110,6 +110,11 @@ work_begin() {
     mkdir "$LS_WORK/tmp" "$LS_WORK/machine"
     # An rsync donor runs sync, which would save the unsynced files of all nodes and tests from a power cut.
     printf '#!/bin/sh\nexec /bin/sync -f .\n' >"$LS_WORK/machine/sync" && chmod 755 "$LS_WORK/machine/sync"
+    # The server puts /usr/bin first in PATH, so its scripts learn of that folder by BASH_ENV. cluster_launch installs local_sst.
+    cat >"$LS_WORK/machine/env" <<SH
+PATH=$LS_WORK/machine:\$PATH
+[[ \$0 != */wsrep_sst_rsync || ! -e $LS_WORK/machine/local_sst ]] || exec local_sst "\$@"
+SH
     server_owns "$LS_WORK"
     ports_take && profile_begin && template_make
 }
@@ -307,7 +312,7 @@ node_launch() {
         cd "$dir/data" || exit 1
         ulimit -c unlimited
         unset MYSQL_PWD
-        PATH=$LS_WORK/machine:$PATH LS_IN_SPACE=${LS_SPACE[$i]:-} LS_IN_BOOT=${LS_BOOT[$i]:-} \
+        BASH_ENV=$LS_WORK/machine/env LS_IN_SPACE=${LS_SPACE[$i]:-} LS_IN_BOOT=${LS_BOOT[$i]:-} \
             as_server setsid "${program[@]}" --defaults-file="$dir/my.cnf" \
             ${position:+--wsrep-start-position="$position"} "$@" 9>&- >>"$dir/output" 2>&1
     ) &

@@ -10,7 +10,7 @@ supervise() {
 #!/bin/bash
 echo $1 >>"$LS_WORK/starts"
 [ ! -e "$dir/broken" ] || exit 1
-cd "$dir/data" && unset MYSQL_PWD && PATH=$LS_WORK/machine:\$PATH
+cd "$dir/data" && unset MYSQL_PWD && export BASH_ENV=$LS_WORK/machine/env
 setpriv --reuid=mysql --regid=mysql --init-groups setsid ${program[*]@Q} --defaults-file="$dir/my.cnf" "\$@" 9>&- >>"$dir/output" 2>&1 &
 echo \$! >"$dir/supervised"
 START
