@@ -669,6 +669,7 @@ void core_election_win(struct ls_core *c)
     c->leader.lag_then = c->leader.lag_now = c->leader.lag_floor = -1;
     c->leader.since_us = c->now_us;
     c->leader.released = c->last.index;
+    c->leader.relayed = 0;
     c->leader.led_term = c->term;
     c->leader.commit_sample_us = c->now_us;
     c->leader.commit_then = c->leader.commit_sample = UINT64_MAX;

@@ -61,6 +61,7 @@ void core_follower_forget_matches(struct ls_core *c)
     for (uint32_t i = 0; i < c->peer_count; i++) {
         c->peers[i].acked = 0;
         c->peers[i].ack_term = 0;
+        c->peers[i].read_lease.pledged = 0;
     }
 }
 
@@ -176,8 +177,7 @@ bool core_follower_take_entries(struct ls_core *c, const struct ls_msg *m, bool 
  */
 static void note_waiting_origins(struct ls_core *c, const struct ls_msg *m)
 {
-    bool reader = ((m->flags & LS_APPEND_LEASED) != 0 || core_read_lease_is_held(c)) &&
-                  core_read_grant_is_reader(&c->old, &c->me.id);
+    const bool reader = core_read_grant_is_awaited(c, m);
 
     if ((c->params.ack_all && !c->params.managed) || core_roles_is_replica(c, &c->me.id)) {
         return;
@@ -307,7 +307,8 @@ static void note_behind(struct ls_core *c, uint64_t committed)
 /* A lease that is granted later covers all entries that the leader has sent. */
 static void note_unleased(struct ls_core *c, const struct ls_msg *m, uint64_t end)
 {
-    uint64_t index = (m->flags & LS_APPEND_LEASED) != 0 ? m->u.append.leader_held : end;
+    c->follower.leased = (m->flags & LS_APPEND_LEASED) != 0;
+    const uint64_t index = c->follower.leased ? m->u.append.leader_held : end;
 
     if (index > c->follower.unleased) {
         c->follower.unleased = index;

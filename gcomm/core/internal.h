@@ -50,7 +50,7 @@ struct peer_progress {
     struct pace pace;
     uint64_t commit_sent;
     uint64_t held_sent;
-    uint64_t ack_sent; /* the last ACK of a leader that is a reader */
+    uint64_t ack_sent; /* the leader's last ACK to it */
     uint64_t own_sent; /* the last write-set sent to it of which it is the origin */
     int64_t sent_us;
 
@@ -120,11 +120,31 @@ struct reader_pace {
     int64_t sampled_us;
 };
 
-/* Rule 32 (read leases). `round` on the holder, the rest on the leader. */
+/* The term and the configurations under which a read lease is valid. */
+struct read_view {
+    uint64_t term;
+    uint64_t config;  /* config_index */
+    uint64_t pending; /* pending_index */
+};
+
+/* A submission for which this node's leased reads wait (read_pledge.c). */
+struct pledge {
+    uint64_t id;    /* 0: none */
+    uint64_t index; /* of its entry; 0: the log lacks it */
+    struct read_view view;
+    uint64_t serial; /* among this node's pledges */
+    int64_t since_us;
+};
+
+/* Rule 32 (read leases). */
 struct peer_read_lease {
-    uint64_t round;   /* the last of ours that it answered */
-    int64_t until_us; /* its lease is honoured until then */
-    struct reader_pace pace;
+    uint64_t round;          /* holder: the last of ours that it answered */
+    int64_t until_us;        /* leader: its lease is honoured until then */
+    struct reader_pace pace; /* leader */
+    uint64_t pledged;        /* its leased reads wait for this index of this term, synced or not */
+    uint64_t answered;       /* our last submission that it has pledged */
+    struct pledge pledge;    /* ours, for a submission of its own */
+    struct ls_sub_id appended; /* its highest small write-set in our log */
 };
 
 /* Where a node's log starts (rule 30, a leader that can serve the IST). */
@@ -322,18 +342,12 @@ struct own_in_log {
     bool early;
 };
 
-/* The term and the configurations under which a read lease is valid. */
-struct read_view {
-    uint64_t term;
-    uint64_t config;  /* config_index */
-    uint64_t pending; /* pending_index */
-};
-
 /* A causal read that waits. */
 struct read_waiter {
     uint64_t token;
     uint64_t round;
     uint64_t index; /* it began under a lease, and waits for this entry's commit; 0: for a round */
+    uint64_t pledges; /* with `index`: and for the entries of the pledges up to this serial */
     struct read_view view;
 };
 
@@ -349,6 +363,7 @@ struct follower_state {
     bool ack_due;
     uint64_t highest_ack; /* in this term, to any node */
     uint64_t unleased;    /* no read lease keeps the entries up to here from committing */
+    bool leased;          /* LS_APPEND_LEASED of the last APPEND */
     uint64_t ack_index;   /* of the last acknowledgement; 0: none yet */
     struct waiter ack_to[LS_MAX_MEMBERS];
     uint32_t ack_to_count;
@@ -382,6 +397,7 @@ struct candidate_state {
 /* leader.c: valid while this node leads, but for append_due and led_term. */
 struct leader_state {
     bool append_due;   /* leader: something to send */
+    uint64_t relayed;  /* the last write-set of another node */
     uint64_t released; /* no other node has a later entry: those wait for a flush, or a beat */
     int64_t since_us;
     uint64_t led_term;     /* the last term that this node led */
@@ -535,6 +551,9 @@ struct read_lease_state {
     int64_t granted_until_us;    /* leader: when the last lease of a peer ends */
     struct reader_pace own_pace; /* leader */
     int64_t compared_us;         /* leader: the round trip of the peer that asks */
+    int64_t leader_rtt_us;       /* follower: its own round trip, as the leader has measured it */
+    struct pledge pledge;        /* for this node's own submission */
+    uint64_t pledges;            /* the last serial */
 };
 
 /* early_commit.c (rule 57, early commit) */

@@ -129,6 +129,7 @@ static const char *check_peers(const struct ls_core *c)
 
         REQUIRE(p->acked <= c->last.index && p->ack_term <= c->term);
         REQUIRE(c->role != LS_ROLE_LEADER || p->progress.match <= c->last.index);
+        REQUIRE(p->read_lease.pledge.serial <= c->read_lease.pledges);
         REQUIRE(c->role != LS_ROLE_LEADER || p->progress.next <= c->last.index + 1);
     }
     return NULL;

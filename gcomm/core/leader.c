@@ -15,6 +15,7 @@
 #include "gcomm/core/quorum.h"
 #include "gcomm/core/reach.h"
 #include "gcomm/core/read_grant.h"
+#include "gcomm/core/read_pledge.h"
 #include "gcomm/core/reconfigure.h"
 #include "gcomm/core/roles.h"
 #include "gcomm/core/store.h"
@@ -39,6 +40,8 @@ void core_leader_propose(struct ls_core *c, enum ls_entry_type type, const struc
         e.sub = *sub;
         if (type == LS_ENTRY_WRITESET) {
             core_placement_wrote(c, &sub->origin);
+            c->leader.relayed =
+                ls_uuid_equal(&sub->origin, &c->me.id) ? c->leader.relayed : e.index;
         }
     } else {
         e.sub.origin = c->me.id;
@@ -285,18 +288,36 @@ static bool lacks_commit_index(const struct ls_core *c, const struct peer *p)
            !is_told_enough(c, p);
 }
 
-/* An origin waits for every reader (rule 32). An APPEND reports only what the other holders have
- * too, which would take half a round trip longer. */
-static void acknowledge_as_reader(struct ls_core *c, struct peer *p)
+/* The entry that the peer could commit with the leader's own acknowledgement; 0: none. An origin
+ * waits for every reader, and with pledges each follower can count the other's write-sets. */
+static uint64_t awaits_ack(struct ls_core *c, const struct peer *p)
+{
+    const struct peer_progress *s = &p->progress;
+
+    if (core_read_pledge_pays(c, p->placement.lease_rtt_us) && counts_for_itself(c, p) &&
+        core_read_grant_is_reader(&c->latest, &p->id) && c->leader.relayed < s->next) {
+        return c->leader.relayed;
+    }
+    return core_read_grant_is_reader(&c->latest, &c->me.id) ||
+                   core_read_pledge_pays(c, p->placement.lease_rtt_us)
+               ? s->own_sent
+               : 0;
+}
+
+/* An APPEND reports only what the other holders have too (rule 32), which would take a round trip
+ * longer. */
+static void acknowledge(struct ls_core *c, struct peer *p)
 {
     struct peer_progress *s = &p->progress;
     uint64_t told = s->ack_sent > s->held_sent ? s->ack_sent : s->held_sent;
     uint64_t held = own_held(c);
     struct ls_log_pos pos;
 
-    if (s->own_sent > told && s->own_sent > c->commit && held > told && held > c->commit &&
-        !c->params.ack_all && core_read_grant_binds(c, p) &&
-        core_read_grant_is_reader(&c->latest, &c->me.id) && core_store_pos_at(c, held, &pos)) {
+    if (held <= told || held <= c->commit || c->params.ack_all || !core_read_grant_binds(c, p)) {
+        return;
+    }
+    const uint64_t awaited = awaits_ack(c, p);
+    if (awaited > told && awaited > c->commit && core_store_pos_at(c, held, &pos)) {
         s->ack_sent = held;
         core_follower_send_ack(c, &p->id, &pos);
     }
@@ -336,7 +357,7 @@ static void send_to(struct ls_core *c, struct peer *p, uint64_t held_from)
     if (!is_told_enough(c, p) && needs_notice(c, p)) {
         core_leader_heartbeat(c, p);
     }
-    acknowledge_as_reader(c, p);
+    acknowledge(c, p);
 }
 
 void core_leader_flush(struct ls_core *c, uint64_t held_from)

@@ -6,7 +6,8 @@
  * follower that answers takes the request as a heartbeat, and votes for no other node within
  * election_min_us of it.
  *
- * The requests are those of causal reads (read_index.c), whose rounds have smaller numbers. */
+ * The requests are those of causal reads (read_index.c), whose rounds have smaller numbers. Their
+ * index is the shortest round trip to the receiver in microseconds, or 0. */
 #include "gcomm/core/lease.h"
 
 #include "gcomm/core/actions.h"
@@ -62,7 +63,8 @@ static void ask_all(struct ls_core *c)
     for (uint32_t i = 0; i < c->peer_count; i++) {
         struct peer *p = &c->peers[i];
         if (p->up && core_quorum_votes(c, &p->id)) {
-            core_read_index_ask(c, p, c->lease.round);
+            core_read_index_ask(c, p, c->lease.round)->u.read.index =
+                (uint64_t)p->placement.lease_rtt_us;
             core_placement_asked(c, p, c->lease.round);
         }
     }
@@ -102,6 +104,7 @@ bool core_lease_may_answer(struct ls_core *c, const struct ls_uuid *from, const 
         c->lease.backed_us = c->now_us;
     }
     c->lease.asked_us = c->now_us;
+    c->read_lease.leader_rtt_us = (int64_t)m->u.read.index;
     return true;
 }
 

@@ -3,9 +3,9 @@
 
 #include "gcomm/core/peers.h"
 #include "gcomm/core/quorum.h"
+#include "gcomm/core/read_lease.h"
 #include "gcomm/core/store.h"
 
-constexpr int64_t NEAR_US = 1000; /* a round trip that is longer by less hardly delays commits */
 constexpr int64_t LATE_US =
     10'000; /* mean time by which a holder may acknowledge later than a quorum */
 constexpr int64_t STALLED_US =
@@ -26,6 +26,18 @@ static bool may_be_holder(const struct ls_core *c, const struct ls_uuid *id)
     return core_read_grant_is_reader(&c->old, id) || core_read_grant_is_reader(&c->latest, id);
 }
 
+bool core_read_grant_is_awaited(const struct ls_core *c, const struct ls_msg *m)
+{
+    return ((m->flags & LS_APPEND_LEASED) != 0 || core_read_lease_is_held(c)) &&
+           core_read_grant_is_reader(&c->old, &c->me.id);
+}
+
+/* The index for which the peer's leased reads are known to wait. */
+static uint64_t awaited_by(const struct peer *p)
+{
+    return p->read_lease.pledged > p->acked ? p->read_lease.pledged : p->acked;
+}
+
 static bool is_much_nearer(struct ls_core *c, const struct ls_uuid *id)
 {
     const struct peer *p = core_peers_find(c, id);
@@ -37,7 +49,7 @@ static bool is_much_nearer(struct ls_core *c, const struct ls_uuid *id)
         }
         lease_rtt_us = p->placement.lease_rtt_us;
     }
-    return 2 * lease_rtt_us + NEAR_US < c->read_lease.compared_us;
+    return 2 * lease_rtt_us + READ_NEAR_US < c->read_lease.compared_us;
 }
 
 static bool is_slow(const struct ls_core *c, struct reader_pace *pace)
@@ -103,9 +115,9 @@ uint64_t core_read_grant_acked(const struct ls_core *c, const struct peer *but)
 
     for (uint32_t i = 0; c->now_us < c->read_lease.granted_until_us && i < c->peer_count; i++) {
         const struct peer *p = &c->peers[i];
-        if (p != but && c->now_us < p->read_lease.until_us && p->acked < acked &&
+        if (p != but && c->now_us < p->read_lease.until_us && awaited_by(p) < acked &&
             may_be_holder(c, &p->id)) {
-            acked = p->acked;
+            acked = awaited_by(p);
         }
     }
     return acked;
@@ -122,7 +134,7 @@ static void end_sample(const struct ls_core *c, struct reader_pace *pace)
 {
     int64_t late_us = c->now_us - pace->held_us;
 
-    if (late_us > NEAR_US + (pace->held_us - pace->ordered_us) / 2) {
+    if (late_us > READ_NEAR_US + (pace->held_us - pace->ordered_us) / 2) {
         pace->strikes += pace->strikes < STRIKES_MAX;
     } else {
         pace->strikes -= pace->strikes > 0;
@@ -157,7 +169,7 @@ static uint64_t acked_by_readers(const struct ls_core *c, const struct ls_config
         const struct ls_member *m = &config->members[i];
         if (m->reader && m->role == LS_MEMBER_VOTER && !ls_uuid_equal(&m->id, &c->me.id)) {
             const struct peer *p = core_peers_find(c, &m->id);
-            uint64_t acked = p != NULL ? p->acked : 0;
+            uint64_t acked = p != NULL ? awaited_by(p) : 0;
             index = acked < index ? acked : index;
         }
     }

@@ -17,6 +17,7 @@
 #include "gcomm/core/quorum.h"
 #include "gcomm/core/read_grant.h"
 #include "gcomm/core/read_lease.h"
+#include "gcomm/core/read_pledge.h"
 #include "gcomm/core/site.h"
 #include "wsrep/base/alloc.h"
 
@@ -46,12 +47,13 @@ static bool answered(struct ls_core *c, const struct ls_uuid *id)
     return p != NULL && p->read_round == c->reads.round;
 }
 
-void core_read_index_ask(struct ls_core *c, const struct peer *p, uint64_t round)
+struct ls_msg *core_read_index_ask(struct ls_core *c, const struct peer *p, uint64_t round)
 {
     struct ls_msg *m = core_send(c, &p->id, LS_MSG_READ_REQ);
 
     m->u.read.round = round;
     m->u.read.index = 0;
+    return m;
 }
 
 static void send_round(struct ls_core *c)
@@ -88,19 +90,23 @@ static void ready(struct ls_core *c, uint64_t token, uint64_t index, bool leased
 }
 
 /* Answers the readers that began under a lease. After a change of term or configuration their
- * entry may be gone, and they need a round. */
+ * entry may be gone, and they need a round. So they do if a pledged one does not come. */
 static void finish_leased(struct ls_core *c)
 {
+    const struct pledge *open = c->reads.count > 0 ? core_read_pledge_oldest(c) : NULL;
     size_t kept = 0;
     bool need_round = false;
 
     for (size_t i = 0; i < c->reads.count; i++) {
         struct read_waiter w = c->reads.waiters[i];
-        if (w.index != 0 && !core_read_lease_is_current(c, &w.view)) {
+        const bool is_pledged = open != NULL && open->serial <= w.pledges;
+
+        if (w.index != 0 && (!core_read_lease_is_current(c, &w.view) ||
+                             (is_pledged && core_read_pledge_is_overdue(c, open)))) {
             w.index = 0;
             need_round = true;
         }
-        if (w.index != 0 && w.index <= c->commit) {
+        if (w.index != 0 && w.index <= c->commit && !is_pledged) {
             ready(c, w.token, w.index, true);
         } else {
             c->reads.waiters[kept++] = w;
@@ -159,7 +165,8 @@ void core_read_index_progress(struct ls_core *c)
 
 void core_read_index_on_event(struct ls_core *c, uint64_t token)
 {
-    struct read_waiter w = {.token = token, .view = core_read_lease_view(c)};
+    struct read_waiter w = {
+        .token = token, .pledges = c->read_lease.pledges, .view = core_read_lease_view(c)};
 
     if (!core_is_primary(c)) {
         struct ls_action *a = core_act(c, LS_ACT_READ_FAILED);
@@ -190,6 +197,9 @@ void core_read_index_on_request(struct ls_core *c, const struct ls_uuid *from,
     struct ls_msg *r;
     uint64_t index;
 
+    if (core_read_pledge_on_request(c, p, m)) {
+        return;
+    }
     if (p != NULL && core_epoch_is_past(c, p)) {
         return; /* terms of different epochs are not comparable */
     }
@@ -208,8 +218,8 @@ void core_read_index_on_request(struct ls_core *c, const struct ls_uuid *from,
 
 void core_read_index_on_response(struct ls_core *c, struct peer *p, const struct ls_msg *m)
 {
-    if (core_lease_answer(c, p, m) || core_read_lease_on_response(c, p, m) ||
-        core_site_on_answer(c, p, m)) {
+    if (core_read_pledge_on_response(c, p, m) || core_lease_answer(c, p, m) ||
+        core_read_lease_on_response(c, p, m) || core_site_on_answer(c, p, m)) {
         return;
     }
     if (!c->reads.running || m->u.read.round != c->reads.round) {

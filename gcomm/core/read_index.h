@@ -13,7 +13,7 @@ void core_read_index_on_response(struct ls_core *c, struct peer *p, const struct
 void core_read_index_progress(struct ls_core *c);
 void core_read_index_fail(struct ls_core *c);
 /* Sends one request of a round. lease.c and read_lease.c have rounds of their own. */
-void core_read_index_ask(struct ls_core *c, const struct peer *p, uint64_t round);
+struct ls_msg *core_read_index_ask(struct ls_core *c, const struct peer *p, uint64_t round);
 void core_read_index_tick(struct ls_core *c);
 
 #endif

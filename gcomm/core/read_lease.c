@@ -12,6 +12,7 @@
 #include "gcomm/core/quorum.h"
 #include "gcomm/core/read_grant.h"
 #include "gcomm/core/read_index.h"
+#include "gcomm/core/read_pledge.h"
 #include "gcomm/core/readers.h"
 
 constexpr int64_t HELD_US = READ_LEASE_US / 10 * 9; /* two clocks may differ by a tenth */
@@ -95,7 +96,7 @@ static void renew(struct ls_core *c)
     finish_round(c); /* a sole voter needs no answer */
 }
 
-/* Other nodes can commit before this one knows, but only what it has acknowledged. */
+/* Other nodes can commit before this one knows, but only what it has acknowledged or pledged. */
 static uint64_t leased_index(const struct ls_core *c)
 {
     uint64_t index = c->follower.highest_ack;
@@ -111,7 +112,8 @@ struct ls_leased_read ls_core_leased_read(const struct ls_core *core)
     const struct read_lease_state *l = &core->read_lease;
     int64_t wanted_us = l->wanted_until_us - IDLE_US / 2;
 
-    if (!core_read_lease_is_held(core) || leased_index(core) > core->commit) {
+    if (!core_read_lease_is_held(core) || leased_index(core) > core->commit ||
+        core_read_pledge_oldest(core) != NULL) {
         return (struct ls_leased_read){};
     }
     return (struct ls_leased_read){.index = core->commit,

@@ -10,6 +10,7 @@
 #include "gcomm/core/internal.h"
 #include "gcomm/core/members.h"
 #include "gcomm/core/read_index.h"
+#include "gcomm/core/read_pledge.h"
 #include "gcomm/core/submit.h"
 #include "gcomm/core/writer_lease.h"
 #include "wsrep/base/alloc.h"
@@ -206,6 +207,7 @@ void core_store_append(struct ls_core *c, struct ls_entry *e)
                              "cannot follow the cluster. See the error before this one");
     }
     core_gap_note(c, e);
+    core_read_pledge_appended(c, e);
     core_submit_appended(c, e);
 }
 

@@ -15,6 +15,7 @@
 #include "gcomm/core/leader.h"
 #include "gcomm/core/members.h"
 #include "gcomm/core/peers.h"
+#include "gcomm/core/read_pledge.h"
 #include "gcomm/core/roles.h"
 #include "gcomm/core/store.h"
 #include "wsrep/base/alloc.h"
@@ -332,6 +333,10 @@ void core_submit_on_event(struct ls_core *c, const struct ls_event *ev)
         order_own(c, s, ev->u.submit.payload);
     } else if (synced_with_leader(c)) {
         send_own(c, s);
+        /* With more in flight, pledges would only make reads wait longer. */
+        if (s->type == LS_ENTRY_WRITESET && !core_is_big_id(id) && w->low == id) {
+            core_read_pledge_ask(c, id);
+        }
     } else {
         c->submit.sent_term = 0; /* send it once our log matches the leader's, even in this term */
     }

@@ -18,6 +18,7 @@ add_test(NAME sim_absences COMMAND ls-sim --seeds 1..150 --seconds 8 --profile a
 add_test(NAME sim_trios COMMAND ls-sim --seeds 1..200 --seconds 4 --profile trios)
 add_test(NAME sim_plans COMMAND ls-sim --seeds 1..40 --profile plans)
 add_test(NAME sim_leases COMMAND ls-sim --seeds 1..20 --profile leases)
+add_test(NAME sim_distant COMMAND ls-sim --seeds 1..20 --profile distant)
 add_test(NAME sim_replicas COMMAND ls-sim --seeds 1..110 --profile replicas)
 add_test(NAME sim_sites COMMAND ls-sim --seeds 1..70 --profile sites)
 add_test(NAME sim_power COMMAND ls-sim --seeds 1..30 --profile power)

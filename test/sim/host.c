@@ -499,6 +499,12 @@ static void take_message(struct ls_node *n, struct ls_sim_msg *msg)
     if (m->type == LS_MSG_APPEND && n->world->plant == LS_PLANT_PASS_LEASE) {
         m->flags &= (uint8_t)~LS_APPEND_LEASED;
     }
+    if (m->type == LS_MSG_READ_REQ && n->world->plant == LS_PLANT_EMPTY_PLEDGE &&
+        m->u.read.round >> 59 == 1) { /* the host answers in the core's place */
+        m->type = LS_MSG_READ_RESP;
+        ls_simnet_send(n->world, n, msg->from.b[15], ls_sim_msg_create(m, &n->disk.id, 0));
+        m->u.read.round = 0;
+    }
     if (m->type == LS_MSG_VOTE_RESP && n->world->plant == LS_PLANT_SKIP_ADOPT) {
         m->u.vote.pos = (struct ls_log_pos){0};
     }

@@ -56,6 +56,7 @@ static const char *const names[LS_PLANT__COUNT] = {
     [LS_PLANT_VET_TIEBREAKER] = "vet-tiebreaker",
     [LS_PLANT_FORGET_STOPPED] = "forget-stopped",
     [LS_PLANT_HASTY_TIE] = "hasty-tie",
+    [LS_PLANT_EMPTY_PLEDGE] = "empty-pledge",
 };
 
 const char *ls_plant_name(enum ls_plant p)

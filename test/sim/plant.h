@@ -58,6 +58,7 @@ enum ls_plant {
     LS_PLANT_VET_TIEBREAKER,   /* the tiebreaker's JOIN waits for the allow list */
     LS_PLANT_FORGET_STOPPED,   /* a node that stops gives its vote up */
     LS_PLANT_HASTY_TIE,        /* starting nodes break a tie at once */
+    LS_PLANT_EMPTY_PLEDGE,     /* a pledge is given, and no read waits for it */
     LS_PLANT__COUNT
 };
 

@@ -241,6 +241,7 @@ static const struct ls_profile profiles[] = {
      .nodes_max = 5,
      .sync_majority = 0.5},
     {.name = "leases", .leases = true}, /* draws like "streams" */
+    {.name = "distant", .leases = true, .distant = true},
     {.name = "large", .background = true},
     {.name = "reads", .slow_reads = true},
     {.name = "beats", .beats = true},

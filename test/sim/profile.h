@@ -44,6 +44,7 @@ struct ls_profile {
     int nodes_max;           /* most nodes of a run, default 7 */
     /* workload */
     bool streams;         /* streaming transactions, under the faults of another profile */
+    bool distant;         /* the same with three nodes, whose links are long enough for pledges */
     bool leases;          /* read leases, under the faults of another profile */
     bool background;      /* large entries are written in the background, likewise */
     bool slow_reads;      /* old entries take a while to read, likewise */

@@ -150,6 +150,12 @@ void ls_world_create(struct ls_world *w, uint64_t seed, const struct ls_profile 
         w->profile.drift = 0.05;
         w->profile.pauses += 0.05;
     }
+    if (profile->distant) {
+        w->profile.nodes_min = 3;
+        w->profile.nodes_max = seed % 4 == 0 ? 5 : 3;
+        w->profile.latency_min_us = 1000 << seed % 4;
+        w->profile.latency_max_us = w->profile.latency_min_us * (int64_t)(1 + seed % 5);
+    }
     if (profile->background) {
         w->profile.background = true;
         w->profile.big += 0.05;
