@@ -188,7 +188,7 @@ static void on_message(struct ls_core *c, const struct ls_event *ev)
         break;
     case LS_MSG_ACK:
         if ((m->flags & LS_ACK_WRITTEN) != 0) {
-            core_early_commit_on_written(p, m);
+            core_early_commit_on_written(c, p, m);
         } else if (core_tiebreaker_is_needed(c, p) || !refuse_nonmember(c, p)) {
             core_leader_on_ack(c, p, m);
         }

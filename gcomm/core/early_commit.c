@@ -4,10 +4,12 @@
 #include "gcomm/core/early_commit.h"
 
 #include "gcomm/core/actions.h"
+#include "gcomm/core/epoch.h"
 #include "gcomm/core/members.h"
 #include "gcomm/core/peers.h"
 #include "gcomm/core/quorum.h"
 #include "gcomm/core/read_grant.h"
+#include "gcomm/core/read_pledge.h"
 #include "gcomm/core/submit.h"
 
 #define SYNCED_MIN 3 /* two databases remain if this one is lost */
@@ -19,7 +21,8 @@ static bool is_on(const struct ls_core *c)
 
 /* ---- what the other nodes have written ---- */
 
-/* An origin that is a quorum with the leader learns enough from the APPEND. */
+/* An origin that is a quorum with the leader learns enough from the APPEND, unless it waits for
+ * this node as a reader. */
 void core_early_commit_on_append(struct ls_core *c, const struct ls_msg *m)
 {
     if (!is_on(c) || !core_quorum_is_voter(&c->old, &c->me.id)) {
@@ -31,21 +34,36 @@ void core_early_commit_on_append(struct ls_core *c, const struct ls_msg *m)
 
         if (p != NULL && !p->early.waits) {
             p->early.waits = ls_uuid_equal(&p->id, &c->leader_id) ||
-                             !core_quorum_pair_is_majority(c, &p->id, &c->leader_id);
+                             !core_quorum_pair_is_majority(c, &p->id, &c->leader_id) ||
+                             core_read_grant_is_awaited(c, m);
         }
     }
 }
 
+void core_early_commit_on_sent(struct ls_core *c, struct peer *origin)
+{
+    origin->early.waits |= is_on(c) && core_read_grant_is_reader(&c->latest, &c->me.id) &&
+                           core_read_grant_binds(c, origin);
+}
+
+/* A reader pledges what it has written (rule 32), so that no origin waits for its sync. */
 static void tell_written(struct ls_core *c)
 {
+    const bool is_reader = core_read_grant_is_reader(&c->latest, &c->me.id);
+
     for (uint32_t i = 0; i < c->peer_count; i++) {
         struct peer *p = &c->peers[i];
+        const struct ls_log_pos *pos =
+            c->role == LS_ROLE_LEADER ? &p->progress.sent : &c->follower.matched;
 
-        if (p->early.waits && p->up && c->follower.matched.index > c->commit) {
+        if (p->early.waits && p->up && pos->index > c->commit) {
             struct ls_msg *m = core_send(c, &p->id, LS_MSG_ACK);
 
-            m->flags = LS_ACK_WRITTEN;
-            m->u.ack.pos = c->follower.matched;
+            if (is_reader && pos->index > c->follower.highest_ack) {
+                c->follower.highest_ack = pos->index;
+            }
+            m->flags = LS_ACK_WRITTEN | (is_reader ? LS_ACK_READER : 0);
+            m->u.ack.pos = *pos;
             m->u.ack.applied = c->applied;
             m->u.ack.commit = c->commit;
             m->u.ack.delivered = c->delivered;
@@ -54,8 +72,11 @@ static void tell_written(struct ls_core *c)
     }
 }
 
-void core_early_commit_on_written(struct peer *p, const struct ls_msg *m)
+void core_early_commit_on_written(struct ls_core *c, struct peer *p, const struct ls_msg *m)
 {
+    if ((m->flags & LS_ACK_READER) != 0 && m->term == c->term && !core_epoch_is_past(c, p)) {
+        core_read_pledge_count(p, m->u.ack.pos.index);
+    }
     p->early.term = m->term;
     p->early.written = m->u.ack.pos.index;
 }
@@ -135,7 +156,7 @@ void core_early_commit_flush(struct ls_core *c)
     if (!is_on(c) || c->unwritten != 0) {
         return;
     }
-    if (c->role == LS_ROLE_FOLLOWER) {
+    if (c->role == LS_ROLE_FOLLOWER || c->role == LS_ROLE_LEADER) {
         tell_written(c);
     }
     uint64_t index = may_commit_early(c) ? find_early(c) : 0;

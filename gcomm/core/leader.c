@@ -4,6 +4,7 @@
 
 #include "gcomm/core/actions.h"
 #include "gcomm/core/bulk.h"
+#include "gcomm/core/early_commit.h"
 #include "gcomm/core/election.h"
 #include "gcomm/core/follower.h"
 #include "gcomm/core/internal.h"
@@ -217,6 +218,7 @@ static bool send_next(struct ls_core *c, struct peer *p, uint64_t limit, bool ve
         bytes += e.size + ENTRY_OVERHEAD;
         if (e.type == LS_ENTRY_WRITESET && ls_uuid_equal(&e.sub.origin, &p->id)) {
             p->progress.own_sent = last;
+            core_early_commit_on_sent(c, p);
         }
         if (e.flags & LS_EF_BIG) {
             break;

@@ -1,7 +1,8 @@
 /* Pledges, by which a follower's write-set commits in one round trip beside read leases (rule 32).
  *
  * A *pledge* says that the sender's leased reads wait for one submission from now on. It stands for
- * an acknowledgement where only the leases need one, and can be given before the entry exists. */
+ * an acknowledgement where only the leases need one, and can be given before the entry exists.
+ * With commit.early, a reader also pledges the entries that it has written (early_commit.c). */
 #ifndef LS_CORE_READ_PLEDGE_H
 #define LS_CORE_READ_PLEDGE_H
 
