@@ -387,6 +387,9 @@ const struct ls_profile *ls_profile_of_seed(const struct ls_profile *p, uint64_t
     if (p->slow_reads) {
         return ls_profile_find(catching_up[seed % (sizeof(catching_up) / sizeof(catching_up[0]))]);
     }
+    if (p->distant && seed % 3 == 0) {
+        return ls_profile_find("power"); /* mostly with commit.early */
+    }
     if (p->leases || p->background) {
         p = ls_profile_find("streams");
     }

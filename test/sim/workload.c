@@ -9,6 +9,7 @@
 
 #define READ_MEAN_US 400000
 #define LEASED_READ_MEAN_US 30000
+#define DISTANT_READ_MEAN_US 8000
 #define WRITER_US 17000000 /* then it is the next one's turn */
 
 static void add_keys(struct ls_world *w)
@@ -129,7 +130,8 @@ void ls_workload_turn(struct ls_node *n)
     }
     if (n->next_submit <= w->now) {
         int64_t mean = (int64_t)(1e6 / w->profile.submit_rate) / (w->one_writer ? 8 : 1);
-        int burst = ls_prng_chance(&w->rng, 1, 8) ? 1 + (int)ls_prng_below(&w->rng, 12) : 1;
+        const uint32_t rarity = w->profile.distant ? 64 : 8; /* a burst is not pledged */
+        int burst = ls_prng_chance(&w->rng, 1, rarity) ? 1 + (int)ls_prng_below(&w->rng, 12) : 1;
         n->next_submit = w->now + ls_world_exponential(w, mean * burst);
         while (burst-- > 0 && n->running && n->sub_count < w->max_pending) {
             submit_one(n);
@@ -139,8 +141,9 @@ void ls_workload_turn(struct ls_node *n)
         }
     }
     if (n->running && n->next_read <= w->now) {
-        n->next_read = w->now + ls_world_exponential(w, w->profile.leases ? LEASED_READ_MEAN_US
-                                                                          : READ_MEAN_US);
+        n->next_read = w->now + ls_world_exponential(w, w->profile.distant  ? DISTANT_READ_MEAN_US
+                                                        : w->profile.leases ? LEASED_READ_MEAN_US
+                                                                            : READ_MEAN_US);
         if (w->profile.leases && n->params.reader_idle_us != 0 && ls_world_chance(w, 0.01)) {
             n->next_read += ls_world_between(w, 0, 2 * n->params.reader_idle_us);
         }

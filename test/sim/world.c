@@ -151,10 +151,12 @@ void ls_world_create(struct ls_world *w, uint64_t seed, const struct ls_profile 
         w->profile.pauses += 0.05;
     }
     if (profile->distant) {
+        w->profile.distant = true;
+        w->profile.submit_rate = 15;
         w->profile.nodes_min = 3;
         w->profile.nodes_max = seed % 4 == 0 ? 5 : 3;
         w->profile.latency_min_us = 1000 << seed % 4;
-        w->profile.latency_max_us = w->profile.latency_min_us * (int64_t)(1 + seed % 5);
+        w->profile.latency_max_us = w->profile.latency_min_us * (int64_t)(1 + seed % 7 / 2);
     }
     if (profile->background) {
         w->profile.background = true;
