@@ -8,6 +8,7 @@
 #include <stddef.h>
 
 #include <cmocka.h>
+#include <stdatomic.h>
 #include <stdlib.h>
 
 #define PATIENCE_US 20000000
@@ -64,6 +65,50 @@ static void test_every_node_sees_every_commit(void **state)
     }
 }
 
+struct reader {
+    struct node *node;
+    _Atomic uint64_t *committed; /* UINT64_MAX: the writes have ended */
+    ls_thread thread;
+    unsigned wrong;
+};
+
+static void *read_on(void *arg)
+{
+    struct reader *r = arg;
+
+    for (uint64_t least; (least = atomic_load(r->committed)) != UINT64_MAX; ls_thread_sleep(200)) {
+        uint64_t index;
+        int64_t seqno;
+
+        r->wrong += ls_engine_read_index(r->node->engine, PATIENCE_US, &index, &seqno) != LS_OK ||
+                    index < least;
+    }
+    return NULL;
+}
+
+/* Their batches are in the core together, and wait for different entries. */
+static void test_overlapping_reads_all_end_and_are_current(void **state)
+{
+    struct cluster *c = *state;
+    struct reader readers[3 * NODES];
+    _Atomic uint64_t committed = 0;
+    uint64_t index;
+
+    for (int k = 0; k < 3 * NODES; k++) {
+        readers[k] = (struct reader){.node = &c->nodes[k % NODES], .committed = &committed};
+        assert_true(ls_thread_start(&readers[k].thread, "reader", read_on, &readers[k]));
+    }
+    for (int i = 0; i < COMMITS; i++) {
+        assert_int_equal(node_submit(&c->nodes[i % NODES], 100, &index), LS_OK);
+        atomic_store(&committed, index);
+    }
+    atomic_store(&committed, UINT64_MAX);
+    for (int k = 0; k < 3 * NODES; k++) {
+        ls_thread_join(readers[k].thread);
+        assert_int_equal(readers[k].wrong, 0);
+    }
+}
+
 static void test_an_isolated_holder_misses_no_commit(void **state)
 {
     struct cluster *c = *state;
@@ -99,6 +144,8 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test_setup_teardown(test_every_node_sees_every_commit, setup, teardown),
+        cmocka_unit_test_setup_teardown(test_overlapping_reads_all_end_and_are_current, setup,
+                                        teardown),
         cmocka_unit_test_setup_teardown(test_an_isolated_holder_misses_no_commit, setup, teardown),
     };
 
