@@ -484,6 +484,7 @@ void ls_core_get_status(const struct ls_core *core, struct ls_core_status *out)
     out->primary = core_is_primary(core);
     out->replica = core_roles_is_own_replica(core);
     out->majority = !core_reconfigure_is_quorum_lost(core, core->params.quiet_us);
+    out->in_touch = !core_reconfigure_is_quorum_lost(core, core->params.heartbeat_us * 5 / 2);
     out->unbacked_us =
         core->now_us -
         (core_quorum_votes(core, &core->me.id) ? core->lease.backed_us : core->quorum_seen_us);

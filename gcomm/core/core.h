@@ -461,6 +461,7 @@ struct ls_core_status {
     bool may_force;              /* it could force one */
     bool force_failed;           /* the last one was refused or has timed out, as logged */
     bool majority;               /* a quorum was heard within quiet_us, or the leader was */
+    bool in_touch;               /* the same within two and a half heartbeats */
     int64_t unbacked_us;         /* time since a quorum was known to follow our leader */
     int64_t cut;                 /* in the log up to last */
     uint32_t pending;            /* own submissions not yet committed */

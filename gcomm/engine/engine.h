@@ -239,6 +239,9 @@ bool ls_engine_await_appliers(struct ls_engine *e, int64_t seqno, int64_t since_
 void ls_engine_allow_batching(struct ls_engine *e, bool on);
 /* Whether this node is short of CPU, and works in beats. Any thread. */
 bool ls_engine_saves_cpu(struct ls_engine *e);
+/* Whether the last heartbeats of its leader have arrived; on the leader, those of a quorum. Any
+ * thread. */
+bool ls_engine_is_in_touch(struct ls_engine *e);
 /* Notes that a client has read on this node, so that the other nodes' commits wait for its appliers
  * during the next minute. */
 void ls_engine_note_read(struct ls_engine *e);

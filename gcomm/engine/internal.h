@@ -509,6 +509,7 @@ struct ls_engine {
     bool cut_off; /* after LEFT: connections are closed */
     bool isolated;
     bool minority;         /* loop.c */
+    atomic_bool in_touch;  /* loop.c */
     unsigned want_applied; /* the subscription, as the peers know it */
     bool has_readers;      /* likewise */
     bool applied_counted;  /* applied_by_all is kept current */

@@ -89,6 +89,7 @@ static void check_minority(struct ls_engine *e)
         return; /* keep the value until the server has seen the non-primary view */
     }
     ls_core_get_status(e->core, &st);
+    atomic_store_explicit(&e->in_touch, st.in_touch, memory_order_relaxed);
     if (st.unbacked_us < DOUBT_US) {
         e->minority = false;
         return;
@@ -96,6 +97,11 @@ static void check_minority(struct ls_engine *e)
     int64_t limit_us = decision_us(e);
     struct question q = {.net = e->net, .limit_us = limit_us - DOUBT_US};
     e->minority = ls_core_is_minority(e->core, reaches, &q) && st.unbacked_us >= limit_us;
+}
+
+bool ls_engine_is_in_touch(struct ls_engine *e)
+{
+    return atomic_load_explicit(&e->in_touch, memory_order_relaxed);
 }
 
 /* ---- the page cache ---- */

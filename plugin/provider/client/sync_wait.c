@@ -315,14 +315,25 @@ static enum ls_read_wait resume_without_locks(void *p)
 
 /* ---- writes that put their wait off ---- */
 
-/* On a stalled node a write waits first, because that wait ends at a timeout and the one for the
- * commit order does not. */
+static bool is_in_touch(struct ls_provider *p)
+{
+    struct ls_engine *e = ls_node_use_engine(p);
+    const bool is = e != NULL && ls_engine_is_in_touch(e);
+
+    if (e != NULL) {
+        ls_node_drop_engine(p);
+    }
+    return is;
+}
+
+/* A write waits first on a node that may be stalled or cut off. That wait ends at a timeout, and
+ * leaves no doubt about the outcome. Neither holds once the write-set is sent. */
 static bool may_put_off(void *ctx, int64_t *applied)
 {
     struct ls_provider *p = ctx;
 
     *applied = ls_monitor_position(&p->apply_order);
-    return ls_state_accepts_writes(p) && !ls_replica_is(p) &&
+    return ls_state_accepts_writes(p) && !ls_replica_is(p) && is_in_touch(p) &&
            (*applied >= atomic_load(&p->stall.queued) ||
             ls_clock_us() - atomic_load(&p->stall.moving_us) < MOVING_US);
 }
