@@ -486,6 +486,8 @@ typedef void ls_server_error_handler(unsigned code, const char *text, unsigned l
     VAR(0, init_file, "opt_init_file", char *)                                                     \
     FN(0, take_connection, "_Z22handle_accepted_socket15st_mysql_socketS_", void,                  \
        struct ls_server_socket accepted, struct ls_server_socket listener)                         \
+    /* DDL runs no query for the list of plugins */                                                \
+    VAR(0, plugin_changes, "global_plugin_version", const volatile int)                            \
     /* the options of the SST scripts */                                                           \
     VAR(0, group_suffix, "my_defaults_group_suffix", const char *const)                            \
     /* the status socket is named after the server's */                                            \

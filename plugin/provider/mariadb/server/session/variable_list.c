@@ -35,6 +35,7 @@ struct listing {
 static ls_mutex lock = LS_MUTEX_STATIC;
 static struct listing known; /* its own variables are constant once is_listed is set */
 static atomic_bool is_listed;
+static int known_changes; /* count_plugin_changes(), as it was before `known` was last read */
 
 const void *ls_variables_look_up(const char *name)
 {
@@ -90,16 +91,33 @@ static bool has_same_plugins(const struct listing *l)
            memcmp(l->plugins.text, known.plugins.text, l->plugins.len) == 0;
 }
 
+/* Returns a number that rises at the end of each INSTALL and UNINSTALL, or 0 if it is unknown. It
+ * does not count the plugins that the server loads while it starts. */
+static int count_plugin_changes(void)
+{
+    const struct ls_symbols *s = &ls_symbols;
+
+    return s->plugin_changes != NULL && s->started != NULL && *s->started != 0 ? *s->plugin_changes
+                                                                               : 0;
+}
+
 /* Keeps what is known if a query fails. The lock is held. */
 static void refresh(void)
 {
+    const int changes = count_plugin_changes();
     struct listing now = {};
 
-    if (ls_local_sql_ask(plugins_query, LS_HURRIED, take_plugin, &now.plugins) == 0 &&
-        !has_same_plugins(&now) &&
-        ls_local_sql_ask(list_query, LS_HURRIED, take_variable, &now) == 0) {
+    if (changes != 0 && changes == known_changes) {
+        return;
+    }
+    const bool has_plugins =
+        ls_local_sql_ask(plugins_query, LS_HURRIED, take_plugin, &now.plugins) == 0;
+    if (has_plugins && has_same_plugins(&now)) {
+        known_changes = changes;
+    } else if (has_plugins && ls_local_sql_ask(list_query, LS_HURRIED, take_variable, &now) == 0) {
         const struct listing former = known;
 
+        known_changes = changes;
         known.plugins = now.plugins;
         known.of_plugins = now.of_plugins;
         now.plugins = former.plugins;

@@ -10,7 +10,7 @@
 const struct ls_variables *ls_variables_list(void);
 
 /* Returns the variables of the plugins that are installed now, for ls_variables_free(). They are
- * all LS_SETTINGS_OF_STATEMENTS. Each call runs a query. */
+ * all LS_SETTINGS_OF_STATEMENTS. Without patches each call runs a query. */
 struct ls_variables ls_variables_list_plugins(void);
 
 /* Returns the server's object for a variable. NULL: it has none, or this node has no patches. */
