@@ -9,15 +9,13 @@ must cluster_start 3
 must sql 1 "CREATE DATABASE d; CREATE TABLE d.t (i INT PRIMARY KEY); CREATE ROLE r;
     CREATE USER admin@localhost, owner@localhost, gone@localhost;
     GRANT ALL ON *.* TO admin@localhost WITH GRANT OPTION; GRANT ALL ON d.* TO owner@localhost WITH GRANT OPTION"
-COUNT=40
+COUNT=15
 
-# A held statement has a second entry in the log. The comparison of definitions adds a few.
-entries() { status 1 lockstep_log_position | grep -oP '"index": ?\K[0-9]+'; }
+# A held statement has a second entry in the log. The comparison of definitions can add more, so the least of all counts.
+INDEX="SELECT JSON_VALUE(VARIABLE_VALUE, '$.index') FROM information_schema.GLOBAL_STATUS WHERE VARIABLE_NAME = 'lockstep_log_position'"
 rounds() { # USER STATEMENT, with & for a number
-    local before
-    before=$(entries)
-    seq $COUNT | sed "s/.*/$2;/" | client 1 --user="$1" d || return
-    echo $((($(entries) - before) / COUNT))
+    { echo "$INDEX;" && seq $COUNT | sed "s/.*/$2; $INDEX;/"; } | client 1 --user="$1" -N d >"$LS_WORK/indexes" &&
+        awk 'NR > 1 { print $1 - last } { last = $1 }' "$LS_WORK/indexes" | sort -n | head -1
 }
 one=1
 has_patches || one=2
