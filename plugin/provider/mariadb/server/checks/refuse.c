@@ -187,10 +187,19 @@ bool ls_refuse_has_write_lock(const struct ls_table_name *n)
  */
 static bool has_privileges(unsigned long long privileges, const char *db)
 {
-    void *connection = ls_symbols.lacks_access != NULL ? ls_server_connection() : NULL;
+    const struct ls_symbols *s = &ls_symbols;
+    void *connection =
+        s->lacks_access != NULL && s->swap_stage != NULL ? ls_server_connection() : NULL;
+    struct ls_server_stage stage = {};
 
-    return connection != NULL &&
-           !ls_symbols.lacks_access(connection, privileges, db, NULL, NULL, true, true);
+    if (connection == NULL) {
+        return false;
+    }
+    /* The check changes the state in the process list. */
+    s->swap_stage(connection, NULL, &stage, __func__, __FILE__, __LINE__);
+    const bool lacks = s->lacks_access(connection, privileges, db, NULL, NULL, true, true);
+    s->swap_stage(connection, &stage, NULL, __func__, __FILE__, __LINE__);
+    return !lacks;
 }
 
 bool ls_refuse_may_alter(const char *db)
