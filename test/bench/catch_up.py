@@ -10,9 +10,9 @@ import time
 from typing import Iterator, NamedTuple
 
 import pairs
-from child import Failure
-from cluster import Servers, say
-from sqlclient import Connection
+from cluster import Servers
+from harness import ROOT, Failure, say
+from harness.sqlclient import Connection
 
 NAME = "catch-up"
 ROUNDS_MAX = 2
@@ -78,14 +78,13 @@ def evict(socket: str) -> int:
     with open(os.path.join(data, pid_file)) as file:
         pid = int(file.read())
     files = sorted(glob.glob(f"{data}/lockstep-0*.sst")) + glob.glob(f"{data}/galera.cache")
-    if subprocess.run([f"{pairs.ROOT}/test/cluster/programs/evict.py", str(pid), *files]).returncode != 0:
+    if subprocess.run([f"{ROOT}/test/cluster/programs/evict.py", str(pid), *files]).returncode != 0:
         raise Failure("the write-set log cannot be dropped from the page cache")
     return pid
 
 
 def longest_gap_ms(servers: Servers, row: Row) -> float:
-    work = os.path.dirname(os.path.dirname(servers.sockets[1]))
-    connection = Connection(servers.sockets[1])
+    connection = Connection(servers.socket(1))
     connection.execute(f"REPLACE INTO t.missed VALUES (1, 0, REPEAT('x', {row.blob_bytes}))")
     servers.ask("check t.missed")
     servers.ask(f"end {AWAY}")
@@ -96,10 +95,10 @@ def longest_gap_ms(servers: Servers, row: Row) -> float:
     connection.close()
     servers.wait_commits(servers.writers)
     os.sync()  # or the gap is that of the other nodes, which still write the updates
-    log = f"{work}/n{AWAY}/error.log"
+    log = servers.error_log(AWAY)
     before = os.path.getsize(log)
-    pids = [evict(socket) for socket in servers.sockets.values() if row.cold]
-    with slow_reads(pids, work) if row.cold else contextlib.nullcontext():
+    pids = [evict(socket) for socket in servers.written.values() if row.cold]
+    with slow_reads(pids, servers.work) if row.cold else contextlib.nullcontext():
         servers.wait_commits(servers.writers)
         begin = time.monotonic()
         servers.ask(f"launch {AWAY}")
@@ -115,10 +114,10 @@ def longest_gap_ms(servers: Servers, row: Row) -> float:
 
 
 def measure(provider: str, cnf: str, rounds: int) -> list[float]:
-    servers = Servers(os.path.abspath(provider), "start", 2, (1, 2), NODE_OPTIONS="gcache.size=2G",
+    servers = Servers(provider, "", 2, (1, 2), NODE_OPTIONS="gcache.size=2G",
                       NODE_CNF=f"innodb-buffer-pool-size=256M\n{cnf}")
     try:
-        connection = Connection(servers.sockets[1])
+        connection = Connection(servers.socket(1))
         connection.execute("CREATE TABLE t.missed (id INT PRIMARY KEY, n INT, b LONGBLOB)")
         connection.close()
         gaps = [statistics.median(longest_gap_ms(servers, row) for _ in range(rounds)) for row in ROWS]

@@ -1,41 +1,30 @@
 """Three real servers under load, for `failover` and `outage`."""
 
-import os
-import sys
 import time
 
-from child import Child, Failure
+from harness import Failure
+from harness.cluster import NODES, Cluster
 from writer import Verdict, Writer, prepare
 
-HERE = os.path.dirname(os.path.realpath(__file__))
-NODES = (1, 2, 3)
 SETTLE_SECONDS = 2.0
 PATIENCE_SECONDS = 60.0
 
 
-def say(text):
-    print(text, file=sys.stderr, flush=True)
+class Servers(Cluster):
+    """The usual cluster, with a writer on each of `nodes`."""
 
-
-class Servers:
-    """The script `nodes`, and the writers."""
-
-    def __init__(self, provider, start, pause_ms, nodes=NODES, **env):
-        self.child = Child([f"{HERE}/nodes"], dict(os.environ, PROVIDER=provider, **env))
+    def __init__(self, provider, words, pause_ms, nodes=NODES, **env):
+        super().__init__(provider, *words.split(), **env)
         self.writers = []
-        started = self.ask(start)
-        self.version = f"{started['provider']} in MariaDB {started['server']}"
-        self.sockets = {node: f"{started['work']}/n{node}/sock" for node in nodes}
-        prepare(list(self.sockets.values()))
-        self.writers = [Writer(node, self.sockets[node], pause_ms / 1e3) for node in nodes]
+        self.started()
+        self.written = self.sockets(nodes)
+        prepare(list(self.written.values()))
+        self.writers = [Writer(node, self.socket(node), pause_ms / 1e3) for node in nodes]
         for writer in self.writers:
             writer.start()
 
-    def ask(self, command, seconds=240):
-        return self.child.ask(command, seconds)
-
     def ask_each(self, verb):
-        for node in self.sockets:
+        for node in self.written:
             self.ask(f"{verb} {node}")
 
     def survivors(self, victim):
@@ -58,9 +47,9 @@ class Servers:
             writer.end()
         for writer in self.writers:
             writer.join(PATIENCE_SECONDS)
-        verdict = Verdict(self.sockets[1], self.writers)
+        verdict = Verdict(self.socket(1), self.writers)
         try:
-            self.ask("check t.failover")
+            self.check_equal("t.failover")
         except Failure:
             verdict.faults.append("the servers do not hold the same rows")
         return verdict
@@ -68,4 +57,4 @@ class Servers:
     def end(self):
         for writer in self.writers:
             writer.end()
-        self.child.end(60)
+        super().end()

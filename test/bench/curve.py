@@ -2,7 +2,7 @@
 
 import subprocess
 
-from child import Failure
+from harness import Failure
 from openloop import Point
 
 PANELS = ("Median", "p99", "p99.9")

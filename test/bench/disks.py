@@ -18,9 +18,9 @@ from typing import NamedTuple
 
 import disturbance
 import pairs
-from child import Failure
 from forms import Side, SysbenchForm
-from sqlclient import Connection, SqlError
+from harness import ROOT, Failure
+from harness.sqlclient import Connection, SqlError
 
 NAME = "disks"
 ONE_WAY_US = 250
@@ -226,7 +226,7 @@ def measure(args: argparse.Namespace, results: Results) -> None:
     with contextlib.ExitStack() as stack:
         folder = stack.enter_context(tempfile.TemporaryDirectory(prefix="lockstep.", dir="/var/tmp"))
         os.chmod(folder, 0o755)  # the servers are another user's
-        preload = shutil.copy(f"{pairs.ROOT}/build/test/bench/ls-sync-delay.so", folder)
+        preload = shutil.copy(f"{ROOT}/build/test/bench/ls-sync-delay.so", folder)
         os.chmod(preload, 0o644)
         clusters: dict[Cluster, Servers] = {}
 

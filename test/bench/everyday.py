@@ -12,14 +12,13 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import Iterable, NamedTuple
 
-from child import Failure, cpu_seconds
 from forms import SysbenchForm
-from sqlclient import Connection
+from harness import Failure
+from harness.child import cpu_seconds
+from harness.sqlclient import Connection, catch_up
 
 COLUMNS = "(id INT AUTO_INCREMENT PRIMARY KEY, k INT NOT NULL, c CHAR(120) NOT NULL, KEY (k))"
 DUMPED_TABLES = 10
-CATCH_UP_SECONDS = 60
-POLL_SECONDS = 0.002
 
 
 class Done(NamedTuple):
@@ -88,15 +87,6 @@ class Work:
         nodes[0].execute("DROP DATABASE work")
         catch_up(nodes)
         return done
-
-
-def catch_up(nodes: list[Connection]) -> None:
-    """Waits until all nodes have applied everything. A causal read would give them leases, which commits wait for."""
-    end = time.monotonic() + CATCH_UP_SECONDS
-    while len({node.execute("SHOW GLOBAL STATUS LIKE 'wsrep_last_committed'")[0][1] for node in nodes}) > 1:
-        if time.monotonic() > end:
-            raise Failure(f"a server did not catch up within {CATCH_UP_SECONDS} s")
-        time.sleep(POLL_SECONDS)
 
 
 def check_equal(nodes: list[Connection]) -> None:

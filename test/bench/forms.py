@@ -5,15 +5,15 @@ instances that are one cluster with one provider: `measure(cell, seconds)` retur
 each metric or raises Failure, `check` raises it when the nodes differ, `logs` has the last words
 of a cluster that failed, `version` says what was loaded, `end` ends it."""
 
-import os
-import shutil
-import tempfile
-import time
 from collections import namedtuple
+from pathlib import Path
 
-from child import Child, Failure, cpu_seconds, fields, take_ports
+from harness import Failure
+from harness.child import cpu_seconds
+from harness.cluster import Cluster
+from harness.drivers import Drivers
 
-HERE = os.path.dirname(os.path.abspath(__file__))
+SERVERS = Path(__file__).with_name("servers")
 
 Metric = namedtuple("Metric", "name better")
 # What is better when it grows, what when it shrinks, and what is only told.
@@ -47,11 +47,15 @@ class DriverForm:
         ]
 
     def __init__(self, side):
-        self.nodes = []
-        self.dir = tempfile.mkdtemp(prefix="lockstep.", dir="/var/tmp")
+        # With so many rows, clients hardly ever wait for each other's row locks.
+        self.drivers = Drivers(side.driver, side.path, parent="/var/tmp", is_strict=True, cluster="bench", rows=65536,
+                               clients=0, hot=self.hot_percent, options=side.options)
+        self.nodes = self.drivers.nodes
         try:
-            self.base, self.lock = take_ports(60)
-            self.version = [self.start(side, i) for i in range(3)][0]
+            for node in self.nodes:
+                node.start(bootstrap=node.index == 0, wait=False)
+                self.version = "{provider} {version}".format(**node.expect("event init"))
+                node.wait_ready(30)
             # What is read or allocated for the first time is not charged to a cell.
             self.measure(("1 KiB", 8, "all"), 1)
         except Failure as failure:
@@ -62,68 +66,19 @@ class DriverForm:
             self.end()
             raise
 
-    def start(self, side, i):
-        folder = f"{self.dir}/n{i + 1}"
-        os.mkdir(folder)
-        ports = [self.base + 10 * k for k in range(3)]
-        address = ",".join(f"127.0.0.1:{port}" for port in ports)
-        command = [
-            side.driver,
-            f"--provider={side.path}",
-            f"--name=n{i + 1}",
-            "--cluster=bench",
-            f"--address=gcomm://{address}",
-            f"--base-dir={folder}",
-            f"--port={ports[i]}",
-            f"--index={i}",
-            "--nodes=3",
-            "--rows=65536",  # so many that clients hardly ever wait for each other's row locks
-            "--clients=0",
-            f"--hot={self.hot_percent}",
-            f"--options={side.options}",
-        ]
-        with open(f"{folder}/log", "w") as log:
-            node = Child(command + (["--bootstrap"] if i == 0 else []), stderr=log)
-        self.nodes.append(node)
-        # A node is synced before the next one knocks, so that a donor is free.
-        init = fields(self.answer(node, "event init", 20))
-        self.answer(node, "event connect", 60)
-        node.send("wait 30")
-        if fields(self.answer(node, "event ready", 40)).get("result") != "1":
-            raise Failure(f"n{i + 1} is not synced after 30 s")
-        return f"{init.get('provider')} {init.get('version')}"
-
-    @staticmethod
-    def answer(node, prefix, seconds):
-        """The line that begins so; other events go by, but what must never happen is a failure."""
-        deadline = time.monotonic() + seconds
-        while True:
-            line = node.line(max(0.1, deadline - time.monotonic()))
-            if line.startswith(("violation", "event error", "event init_")):
-                raise Failure(f"ls-driver: {line}")
-            if line.startswith(prefix):
-                return line
-
-    def everywhere(self, command, prefix, seconds):
-        for node in self.nodes:
-            node.send(command)
-        return [self.answer(node, prefix, seconds) for node in self.nodes]
-
     def measure(self, cell, seconds):
         size, threads, writers = cell
         writing = self.nodes if writers == "all" else self.nodes[:1]
         for node in self.nodes:
             node.send(f"set size={self.sizes[size]}")
             node.send(f"set clients={threads if node in writing else 0}")
-        cpu = -cpu_seconds(node.pid for node in self.nodes)
-        self.everywhere("start", "event started", 10)
-        time.sleep(seconds)
-        results = [fields(line) for line in self.everywhere("stop", "result", 60)]
+        cpu = -cpu_seconds(node.child.pid for node in self.nodes)
+        results = self.drivers.load(seconds, self.nodes)
         # Everything written is applied everywhere, and that is part of its price.
-        for line in self.everywhere("sync", "event sync", 60):
-            if fields(line)["status"] != "OK":
-                raise Failure(f"a node did not catch up: {line}")
-        cpu += cpu_seconds(node.pid for node in self.nodes)
+        for answer in self.drivers.ask_all(self.nodes, "sync", "event sync"):
+            if answer["status"] != "OK":
+                raise Failure(f"a node did not catch up: {answer}")
+        cpu += cpu_seconds(node.child.pid for node in self.nodes)
         commits = [int(result["commits"]) for result in results]
         if sum(commits) == 0:
             raise Failure("nothing was committed")
@@ -143,23 +98,15 @@ class DriverForm:
 
     def check(self):
         """After the last cell: all nodes have the same history."""
-        states = [fields(line) for line in self.everywhere("state", "state", 10)]
-        if len({(state["seqno"], state["chain"], state["rows"]) for state in states}) != 1:
-            raise Failure(f"the nodes differ: {states}")
+        if len(self.drivers.live()) < len(self.nodes):
+            raise Failure("a node has exited")
+        self.drivers.check_equal(0)
 
     def logs(self):
-        text = []
-        for i in range(len(self.nodes)):
-            with open(f"{self.dir}/n{i + 1}/log", errors="replace") as log:
-                text += [f"  n{i + 1}| {line.rstrip()}" for line in log.readlines()[-10:]]
-        return "\n".join(text)
+        return self.drivers.log_ends()
 
     def end(self):
-        for node in self.nodes:
-            node.process.stdin.close()
-        for node in self.nodes:
-            node.end(10)
-        shutil.rmtree(self.dir, ignore_errors=True)
+        self.drivers.end()
 
 
 class HotForm(DriverForm):
@@ -196,29 +143,20 @@ class SysbenchForm:
         ]
 
     def __init__(self, side):
-        env = dict(os.environ, PROVIDER=side.path, NODE_OPTIONS=side.options, **side.env)
-        self.servers = Child([os.path.join(HERE, "servers")] + side.sysbench_options, env)
-        try:
-            answer = self.answer(240)
-        except BaseException:
-            self.end()
-            raise
-        self.version = f"{answer['provider']} in MariaDB {answer['server']}"
-        self.pids = [int(pid) for pid in answer["pids"].split(",")]
-        self.sockets = answer["sockets"].split(",")
+        self.servers = Cluster(side.path, *side.sysbench_options, script=SERVERS, NODE_OPTIONS=side.options,
+                               **side.env).started()
+        self.version = self.servers.version
+        self.sockets = [self.servers.socket(node) for node in range(1, len(self.pids) + 1)]
 
-    def answer(self, seconds):
-        line = self.servers.line(seconds)
-        if line.split(" ", 1)[0] != "ok":
-            raise Failure(line.removeprefix("failed "))
-        return fields(line)
+    @property
+    def pids(self):
+        return self.servers.pids
 
     def measure(self, cell, seconds):
         workload, threads, writers, appliers = cell
         cpu = -cpu_seconds(self.pids)
         script = workload if workload == "orders" else f"oltp_{workload}"
-        self.servers.send(f"cell {script} {threads} {writers} {appliers} {seconds}")
-        answer = self.answer(seconds + 300)
+        answer = self.servers.ask(f"cell {script} {threads} {writers} {appliers} {seconds}", seconds + 300)
         cpu += cpu_seconds(self.pids)
         transactions = int(answer["transactions"])
         if transactions == 0:
@@ -231,14 +169,13 @@ class SysbenchForm:
 
     def check(self):
         """After the last cell: the script compares the tables of all servers."""
-        self.servers.send("check")
-        self.answer(60)
+        self.servers.check_equal()
 
     def logs(self):
         return ""  # the script has written them to stderr
 
     def end(self):
-        self.servers.end(60)
+        self.servers.end()
 
 
 class ReadsForm(SysbenchForm):

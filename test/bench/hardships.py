@@ -6,9 +6,9 @@ import threading
 from pathlib import Path
 from typing import Iterator
 
-from child import Failure
 from forms import SysbenchForm
-from sqlclient import Connection
+from harness import Failure
+from harness.sqlclient import Connection
 
 CPUS = sorted(os.sched_getaffinity(0))
 QUERIES = 4

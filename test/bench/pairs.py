@@ -9,10 +9,9 @@ import sys
 from concurrent.futures import ThreadPoolExecutor
 from typing import Callable, ContextManager, Iterator, NamedTuple
 
-from child import Failure
 from forms import Side
+from harness import ROOT, Failure
 
-ROOT = os.path.realpath(os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", ".."))
 FLUSH = "innodb-flush-log-at-trx-commit=1"
 # Longer than Lockstep takes to move its leader to the only writer.
 WARM_SECONDS = 7

@@ -3,8 +3,8 @@
 import re
 from typing import Callable, NamedTuple
 
-from child import Failure
 from disturbance import HEAD
+from harness import Failure
 
 BUSY = "**Measured on a busy machine.**"
 UNMEASURED = "Not measured for this build."

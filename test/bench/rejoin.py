@@ -4,8 +4,9 @@ import os
 import time
 
 import pairs
-from child import Failure, cpu_seconds
 from forms import SysbenchForm
+from harness import Failure
+from harness.child import cpu_seconds
 
 IST_SECONDS = 600
 POLL_SECONDS = 0.003
@@ -23,9 +24,9 @@ class Rejoining(SysbenchForm):
 
     def rejoin(self) -> pairs.Result:
         """Times the applying alone. The server's start takes longer than a small IST, and would hide a difference."""
-        with open(f"{os.path.dirname(self.sockets[-1])}/error.log", errors="replace") as log:
+        with open(self.servers.error_log(len(self.sockets)), errors="replace") as log:
             log.seek(0, os.SEEK_END)
-            self.pids = [int(pid) for pid in self.servers.ask("launch")["pids"].split(",")]
+            self.servers.ask("launch")
             text, seen, deadline = "", {}, time.monotonic() + IST_SECONDS
             # The log's own timestamps have whole seconds.
             while IST_ENDS not in seen:

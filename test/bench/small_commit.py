@@ -7,12 +7,10 @@ import time
 from typing import NamedTuple
 
 import pairs
-from child import Failure, cpu_seconds
 from forms import DriverForm, Side, SysbenchForm
+from harness.child import cpu_seconds
+from harness.sqlclient import Connection, catch_up
 from pairs import Result, Setup
-from sqlclient import Connection
-
-CATCH_UP_SECONDS = 60
 
 
 class InsertForm(SysbenchForm):
@@ -25,17 +23,8 @@ class InsertForm(SysbenchForm):
         self.writer.execute("CREATE TABLE bench.small (id INT PRIMARY KEY)")
         self.ids = itertools.count()
 
-    def catch_up(self) -> None:
-        """Without wsrep_sync_wait: the nodes would take read leases, for which the measured commits would wait."""
-        nodes = (self.writer, *self.followers)
-        end = time.monotonic() + CATCH_UP_SECONDS
-        while len({node.execute("SHOW STATUS LIKE 'wsrep_last_committed'")[0][1] for node in nodes}) > 1:
-            if time.monotonic() > end:
-                raise Failure(f"a server did not catch up within {CATCH_UP_SECONDS} s")
-            time.sleep(0.005)
-
     def measure(self, cell: tuple, seconds: int) -> Result:
-        self.catch_up()
+        catch_up([self.writer, *self.followers])
         commits = missing = 0
         turns = itertools.cycle(itertools.permutations((self.writer, *self.followers), 2))
         cpu = -cpu_seconds(self.pids[1:])
@@ -47,7 +36,7 @@ class InsertForm(SysbenchForm):
             commits += 1
             if reader is not None:
                 missing += not reader.execute(f"SELECT id FROM bench.small WHERE id = {row}")
-        self.catch_up()
+        catch_up([self.writer, *self.followers])
         cpu += cpu_seconds(self.pids[1:])
         return {"commits/s": commits / seconds, "follower µs": cpu * 1e6 / commits / len(self.followers),
                 "missing %": 100 * missing / commits}

@@ -10,9 +10,11 @@ import sys
 import threading
 import time
 from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
 
 sys.dont_write_bytecode = True
-from sqlclient import Connection  # noqa: E402
+sys.path.append(str(Path(__file__).resolve().parents[1]))
+from harness.sqlclient import Connection  # noqa: E402
 
 FAMILY = 100
 PAUSE_SECONDS = 0.002  # so that the writers measure waits, and not each other's use of the CPU

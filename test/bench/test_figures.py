@@ -11,6 +11,7 @@ from pathlib import Path
 from unittest import mock
 
 sys.dont_write_bytecode = True
+sys.path.append(str(Path(__file__).resolve().parents[1]))
 from parts import HEADLINE, UNMEASURED  # noqa: E402
 
 HERE = Path(__file__).resolve().parent
@@ -46,8 +47,9 @@ class Figures(unittest.TestCase):
         (self.root / "build/liblockstep.so").write_text("one build")
         for name in "docs/benchmarks.md", "README.md":
             shutil.copy(HERE.parents[1] / name, self.root / name)
-        for name in ("figures", "parts.py", "child.py", "disturbance.py"):
+        for name in ("figures", "parts.py", "disturbance.py"):
             shutil.copy(HERE / name, self.bench)
+        shutil.copytree(HERE.with_name("harness"), self.root / "test/harness")
         self.old = self.page.read_text()
 
     def figures(self, report: str, status: int, *words: str) -> subprocess.CompletedProcess:

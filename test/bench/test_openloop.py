@@ -3,9 +3,11 @@
 
 import sys
 import unittest
+from pathlib import Path
 from xml.etree import ElementTree
 
 sys.dont_write_bytecode = True
+sys.path.append(str(Path(__file__).resolve().parents[1]))
 from curve import draw  # noqa: E402
 from openloop import Point, Sample, percentile, table  # noqa: E402
 from pairs import in_turn, medians, ratio  # noqa: E402

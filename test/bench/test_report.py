@@ -3,8 +3,10 @@
 
 import sys
 import unittest
+from pathlib import Path
 
 sys.dont_write_bytecode = True
+sys.path.append(str(Path(__file__).resolve().parents[1]))
 from forms import LESS, MORE, TOLD, Metric  # noqa: E402
 from report import FormReport, geometric_mean, number, report  # noqa: E402
 

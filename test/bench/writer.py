@@ -8,7 +8,7 @@ import contextlib
 import threading
 import time
 
-from sqlclient import Connection, SqlError
+from harness.sqlclient import Connection, SqlError
 
 TABLE = "t.failover"
 CONFLICT = 1213

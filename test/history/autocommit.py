@@ -6,7 +6,7 @@ import time
 
 from beats import Counter
 from checker import FAIL, INFO, OK, Transaction
-from sqlclient import Connection, SqlError
+from harness.sqlclient import Connection, SqlError
 from workload import ANSWER_SECONDS, CONFLICT, NOT_COMMITTED, Client, ListClient, Shared
 
 UNWAITED, REPEATED = "lockstep_unwaited_writes", "lockstep_unwaited_repeats"

@@ -3,7 +3,7 @@
 
 import time
 
-from sqlclient import Connection, SqlError
+from harness.sqlclient import Connection, SqlError
 from workload import Client, Shared
 
 FILLERS = 8  # on each node

@@ -1,4 +1,4 @@
-"""What goes wrong with the three nodes of test/bench/nodes, and how each of it ends."""
+"""What goes wrong with the three nodes of test/harness/nodes, and how each of it ends."""
 
 import time
 

@@ -8,7 +8,7 @@ import time
 import traceback
 
 from checker import FAIL, INFO, OK, Transaction
-from sqlclient import Connection, SqlError
+from harness.sqlclient import Connection, SqlError
 
 KEYS = 6             # lists in use at a time
 KEY_APPENDS = 150    # then another one takes its place

@@ -1,8 +1,5 @@
-"""What all modules share: the two ways in which a run fails, and the bounds on waiting."""
-import time
-from pathlib import Path
+"""What all modules share: how a run fails, and the bounds on waiting."""
 
-ROOT = Path(__file__).resolve().parents[2]
 DAY = 86400
 # Server variables that decide what a commit waits for, beside `flush`. Without a value, the variable is not set.
 SERVER_VARIABLES = {"sync_binlog": ["", "1"], "innodb_flush_log_at_timeout": ["", "", "", "2"]}
@@ -27,15 +24,3 @@ class Finding(Exception):
     def __init__(self, kind, text):
         super().__init__(f"{kind}: {text}")
         self.kind = kind
-
-
-class LabError(Exception):
-    """The test could not do its own part."""
-
-
-def wait_until(seconds, condition, pause=0.3):
-    """The first true value of condition(), or its last one."""
-    deadline = time.monotonic() + seconds
-    while not (value := condition()) and time.monotonic() < deadline:
-        time.sleep(pause)
-    return value

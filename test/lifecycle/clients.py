@@ -7,7 +7,7 @@ import time
 
 import pymysql
 from sqlgen import generate, load
-from sqlgen.node import query
+from harness.node import query
 
 from .base import CLIENT_BOUND, Finding
 from .pool import SIZE, Pool

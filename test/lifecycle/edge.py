@@ -5,9 +5,9 @@ import socket
 import time
 from typing import Optional
 
-from sqlgen.node import Node
+from harness import Failure
+from harness.node import Node
 
-from .base import LabError
 from .host import Host
 from .lab import HOSTS
 
@@ -28,7 +28,7 @@ class Edge(Host):
         nodes = " ".join(f"{host.name}={host.address}" for host in hosts)
         printed = self.shell(f"lockstepctl haproxy --distribution none {nodes}")
         if not printed.ok:
-            raise LabError(f"lockstepctl haproxy fails: {printed.text}")
+            raise Failure(f"lockstepctl haproxy fails: {printed.text}")
         text = printed.out.replace("bind :3306", "bind /run/writer.sock")
         text = text.replace("bind :3307", "bind /run/readers.sock")
         text = text.replace("\nglobal\n", "\nglobal\n    stats socket /run/stats.sock\n")

@@ -10,9 +10,10 @@ import subprocess
 from pathlib import Path
 
 import pymysql
-from sqlgen.node import Node, query
+from harness import Failure, wait_until
+from harness.node import Node, query, status
 
-from .base import CLIENT_BOUND, COMMAND_BOUND, LOG_DISK, LabError, wait_until
+from .base import CLIENT_BOUND, COMMAND_BOUND, LOG_DISK
 from .command import Command
 from .lab import NET
 
@@ -75,7 +76,7 @@ class Host:
 
     def spawn(self, *argv):
         if not self.is_up:
-            raise LabError(f"{self.name} is down, and cannot run {argv}")
+            raise Failure(f"{self.name} is down, and cannot run {argv}")
         preloads = self.preloads + ["/srv/machine_clock.so"] * bool(self.clock_offset)
         shims = [f"LD_PRELOAD={':'.join(preloads)}", f"CLOCK_OFFSET={self.clock_offset}"] if preloads else []
         return Command(["nsenter", f"--target={self.pid}", "--mount", "--pid", "--net", "--uts", "--root", "--wd",
@@ -97,7 +98,7 @@ class Host:
     def must(self, script):
         result = self.shell(script)
         if not result.ok:
-            raise LabError(f"{self.name}: '{script}' has ended with {result.code}: {result.text}")
+            raise Failure(f"{self.name}: '{script}' has ended with {result.code}: {result.text}")
         return result.out
 
     def sql(self, *statements):
@@ -138,7 +139,7 @@ class Host:
 
     def serves(self) -> bool:
         with contextlib.suppress(pymysql.Error), self.node.connect(5, connect_timeout=2) as connection:
-            return query(connection, "SHOW STATUS LIKE 'wsrep_local_state_comment'")[0][1] == "Synced"
+            return status(connection, "wsrep_local_state_comment") == "Synced"
         return False
 
     def await_service(self, seconds: float) -> bool:
@@ -193,7 +194,7 @@ class Host:
             disk = os.open(self.path(place), os.O_RDONLY)
             try:
                 if os.major(os.fstat(disk).st_dev) != 7 or os.fstat(disk).st_dev == self.folder.stat().st_dev:
-                    raise LabError(f"{place} of {self.name} is not its own loop device")
+                    raise Failure(f"{place} of {self.name} is not its own loop device")
                 fcntl.ioctl(disk, FS_IOC_SHUTDOWN, struct.pack("I", NO_LOG_FLUSH))
             finally:
                 os.close(disk)
@@ -201,7 +202,7 @@ class Host:
         self.pid, self.is_frozen = None, False
         self.lab.call(f"lab_off {self.number}")
         if not wait_until(60, lambda: not any(self.lab.call(f"REPLY=$(losetup -j {disk})") for disk in self.disks)):
-            raise LabError(f"a disk of {self.name} stays in use")
+            raise Failure(f"a disk of {self.name} stays in use")
 
     def snapshot(self, folder: Path) -> None:
         """Copies the disks of the running machine there."""

@@ -1,8 +1,10 @@
 """Sets up machines and the cluster, as the manual does."""
 import shutil
 
+from harness import ROOT
+
 from . import advice, ledger, stock
-from .base import DAY, ROOT, SERVER_VARIABLES, Finding
+from .base import DAY, SERVER_VARIABLES, Finding
 from .edge import PASSWORD
 from .host import OPTIONS, PACKAGE, Host
 from .world import World, require

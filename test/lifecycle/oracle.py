@@ -7,11 +7,12 @@ import time
 
 import pymysql
 from pymysql.constants import ER
-from sqlgen.node import Node, query
+from harness import wait_until
+from harness.node import Node, query
 from sqlgen.snapshot import Snapshot
 
 from . import ledger, recovery, shared, stock
-from .base import CLIENT_BOUND, COMMAND_BOUND, SCRUB_BOUND, Finding, wait_until
+from .base import CLIENT_BOUND, COMMAND_BOUND, SCRUB_BOUND, Finding
 from .excuses import Excuse
 from .host import Host
 from .world import World, names

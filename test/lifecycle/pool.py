@@ -5,9 +5,10 @@ import time
 from typing import TYPE_CHECKING
 
 import pymysql
-from sqlgen.node import query
+from harness import wait_until
+from harness.node import query
 
-from .base import CLIENT_BOUND, SPLIT_BOUND, Finding, wait_until
+from .base import CLIENT_BOUND, SPLIT_BOUND, Finding
 
 if TYPE_CHECKING:
     from .world import World

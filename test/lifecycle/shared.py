@@ -1,5 +1,7 @@
 """The settings of `lockstepctl set`: each node must have what the cluster has stored, and nothing else."""
-from .base import CLIENT_BOUND, Finding, wait_until
+from harness import wait_until
+
+from .base import CLIENT_BOUND, Finding
 from .host import Host
 from .world import World
 

@@ -6,9 +6,10 @@ import time
 from typing import TYPE_CHECKING
 
 import pymysql
-from sqlgen.node import Node, query
+from harness import wait_until
+from harness.node import Node, query
 
-from .base import CLIENT_BOUND, Finding, wait_until
+from .base import CLIENT_BOUND, Finding
 from .ledger import Write
 
 if TYPE_CHECKING:

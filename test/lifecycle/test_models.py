@@ -4,8 +4,10 @@ import unittest
 from collections import Counter
 from pathlib import Path
 
+from harness import ROOT
+
 from .actions import ACTIONS
-from .base import ROOT, Finding
+from .base import Finding
 from .excuses import Excuse, Excuses
 from .ledger import Ledger, Write
 from .logs import Logs

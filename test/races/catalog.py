@@ -2,7 +2,7 @@
 import re
 from dataclasses import dataclass, field
 
-from sqlgen.node import query
+from harness.node import query
 
 from .case import DATABASES
 

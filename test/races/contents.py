@@ -4,7 +4,7 @@ Contents are a Counter of rows. A row is the table's name and a tuple of (column
 """
 from collections import Counter
 
-from sqlgen.node import query
+from harness.node import query
 
 from . import catalog
 

@@ -2,7 +2,7 @@
 import itertools
 from collections import Counter
 
-from sqlgen.node import query
+from harness.node import query
 from sqlgen.oracle import Finding
 
 from . import contents, known

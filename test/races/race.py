@@ -8,7 +8,7 @@ import time
 
 import pymysql
 
-from sqlgen.node import error_of, query
+from harness.node import error_of, query
 
 from .stage import GATE, MARK, PLUG
 

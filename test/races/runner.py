@@ -6,7 +6,7 @@ from collections import Counter, defaultdict
 
 import pymysql
 
-from sqlgen.node import error_of
+from harness.node import error_of
 from sqlgen.oracle import FATAL, Finding
 
 from .case import Case, Race

@@ -3,7 +3,7 @@ from dataclasses import dataclass, field
 
 import pymysql
 
-from sqlgen.node import error_of, query
+from harness.node import error_of, query
 
 from . import contents
 

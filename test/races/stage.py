@@ -5,7 +5,7 @@ from functools import cached_property
 
 import pymysql
 
-from sqlgen.node import query
+from harness.node import query, status
 from sqlgen.oracle import Oracle
 
 from . import catalog, contents
@@ -59,7 +59,7 @@ class Stage:
         return self.connections[node, role]
 
     def seqno(self, node):
-        return int(query(self.connection(node, "status"), "SHOW GLOBAL STATUS LIKE 'wsrep_last_committed'")[0][1])
+        return int(status(self.connection(node, "status"), "wsrep_last_committed"))
 
     def grouped(self) -> int:
         """Returns how many write-sets the nodes have applied in groups."""

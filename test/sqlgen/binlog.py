@@ -6,9 +6,10 @@ from collections import Counter
 from collections.abc import Iterator
 from dataclasses import dataclass, field
 
+from harness.node import Node
+
 from .actor import SEQUENCE
 from .case import DATABASE
-from .node import Node
 
 DOMAIN = 7  # wsrep_gtid_domain_id
 SOURCE_DOMAIN = 3  # of the plain server that a node follows

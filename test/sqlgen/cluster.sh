@@ -1,10 +1,11 @@
 #!/bin/bash
-# Starts three nodes, prints their directory, password and pids, and keeps them until its input ends.
+# Three nodes for cluster.py, which speaks to this script as test/harness/serve.sh describes.
 # With the argument "binlog" they have binary logs. With further arguments, which are lines for their option files, they
-# are ready for faults. Each line of the input is then one of the functions do_*, and the answer is its code and the pids.
+# are ready for the faults of the functions do_*.
 # An argument such as 2:LINE is for that node alone. WITH_STATUS=yes gives any nodes the status plugin.
 set -u
-. "$(dirname "$0")/../../scripts/lib/cluster.sh"
+# shellcheck source=test/harness/serve.sh
+. "$(dirname "$0")/../harness/serve.sh"
 . "$LS_ROOT/test/cluster/lib/ctl.sh"
 . "$LS_ROOT/test/cluster/lib/backup.sh"
 
@@ -24,7 +25,7 @@ tmpdir_make() {
     LS_DISK[tmp$1]=$dir
 }
 
-begin() {
+start() {
     local i
     work_begin || return 1
     [ $# -gt 0 ] || [ -z "${WITH_STATUS:-}" ] || with_plugin || return 1
@@ -39,7 +40,9 @@ begin() {
     done
     cluster_launch
 }
-pids() { echo "$(node_pid 1) $(node_pid 2) $(node_pid 3)"; }
+
+# quietly COMMAND...: its output goes to the file `answer`, for a finding.
+do_quietly() { "do_$1" "${@:2}" >"$LS_WORK/answer" 2>&1; }
 
 do_kill() {
     local i
@@ -88,9 +91,4 @@ do_archive() { archive_all "$1"; }
 # The restored server is node 4. It runs no events, so that they keep the status that the restore gave them.
 do_restore() { restores_to 0 4 --to latest && node_start 4 --wsrep-new-cluster --event-scheduler=OFF; }
 
-begin "${@:2}" >&2 </dev/null || exit 1
-printf '%s\n' "$LS_WORK" "${MYSQL_PWD:-}" "$(pids)"
-while read -ra words; do
-    "do_${words[0]}" "${words[@]:1}" >"$LS_WORK/answer" 2>&1 </dev/null
-    echo "$? $(pids)"
-done
+serve "${@:2}"

@@ -1,28 +1,16 @@
 """A connection through MariaDB Connector/C, for what PyMySQL lacks: prepared statements and bulk execution."""
 import ctypes
-import functools
 from collections.abc import Sequence
-from ctypes import byref, c_char_p, c_int, c_int64, c_uint, c_ulong, c_void_p
+from ctypes import byref, c_int64, c_uint, c_ulong
+
+from harness.libmariadb import LIBRARY, TYPE_LONGLONG, Bind, Handle
+from harness.node import Node
 
 from .case import DATABASE
-from .node import Node
 
 OPT_LOCAL_INFILE, OPT_SSL_VERIFY_SERVER_CERT, OPT_SSL_ENFORCE = 8, 21, 38
 CLIENT_MULTI_STATEMENTS, CLIENT_MULTI_RESULTS = 1 << 16, 1 << 17
 STMT_ATTR_ARRAY_SIZE = 201
-TYPE_LONGLONG = 8
-POINTER_RESULTS = ("mysql_init", "mysql_real_connect", "mysql_store_result", "mysql_stmt_init")
-
-
-class Bind(ctypes.Structure):
-    """MYSQL_BIND of mariadb_stmt.h."""
-    _fields_ = [("length", c_void_p), ("is_null", c_void_p), ("buffer", c_void_p), ("pointers", c_void_p * 5),
-                ("lengths", c_ulong * 3), ("flags", c_uint * 2), ("buffer_type", c_int), ("bools", ctypes.c_char * 4),
-                ("extension", c_void_p)]
-
-
-class Handle(c_void_p):
-    """Unlike a c_void_p, it stays a pointer when a function returns it."""
 
 
 class Failure(Exception):
@@ -30,71 +18,57 @@ class Failure(Exception):
         super().__init__(number, message.decode("latin1"))
 
 
-@functools.cache
-def library() -> ctypes.CDLL:
-    """Call it once before any thread connects."""
-    loaded = ctypes.CDLL("libmariadb.so.3")
-    for name in POINTER_RESULTS:
-        getattr(loaded, name).restype = Handle
-    loaded.mysql_error.restype = loaded.mysql_stmt_error.restype = c_char_p
-    loaded.mysql_fetch_row.restype = ctypes.POINTER(c_char_p)
-    loaded.mysql_stmt_bind_param.restype = ctypes.c_bool
-    loaded.mysql_server_init(0, None, None)
-    return loaded
-
-
 class Connection:
     def __init__(self, node: Node) -> None:
-        self.c = library()
-        self.handle = self.c.mysql_init(None)
+        self.handle = LIBRARY.mysql_init(None)
         self.prepared: dict[str, Handle] = {}
         self.affected: list[int] = []  # the count of rows in each answer
         for option, value in ((OPT_LOCAL_INFILE, 1), (OPT_SSL_VERIFY_SERVER_CERT, 0), (OPT_SSL_ENFORCE, 0)):
-            self.c.mysql_options(self.handle, option, byref(c_uint(value)))
-        if not self.c.mysql_real_connect(self.handle, None, node.user.encode(), node.password.encode(),
-                                         DATABASE.encode(), 0, node.address["unix_socket"].encode(),
-                                         c_ulong(CLIENT_MULTI_STATEMENTS | CLIENT_MULTI_RESULTS)):
+            LIBRARY.mysql_options(self.handle, option, byref(c_uint(value)))
+        if not LIBRARY.mysql_real_connect(self.handle, None, node.user.encode(), node.password.encode(),
+                                          DATABASE.encode(), 0, node.address["unix_socket"].encode(),
+                                          c_ulong(CLIENT_MULTI_STATEMENTS | CLIENT_MULTI_RESULTS)):
             failure = self.failure()
             self.close()
             raise failure
 
     def failure(self) -> Failure:
-        return Failure(self.c.mysql_errno(self.handle), self.c.mysql_error(self.handle))
+        return Failure(LIBRARY.mysql_errno(self.handle), LIBRARY.mysql_error(self.handle))
 
     def close(self) -> None:
-        self.c.mysql_close(self.handle)
+        LIBRARY.mysql_close(self.handle)
         for statement in self.prepared.values():
-            self.c.mysql_stmt_close(statement)
+            LIBRARY.mysql_stmt_close(statement)
 
     def query(self, sql: str) -> str | None:
         """Reads the results of all its statements. Returns the first value of the last result that has a row."""
         text, value = sql.encode(), None
-        status = 1 if self.c.mysql_real_query(self.handle, text, c_ulong(len(text))) else 0
+        status = 1 if LIBRARY.mysql_real_query(self.handle, text, c_ulong(len(text))) else 0
         while status == 0:
-            if result := self.c.mysql_store_result(self.handle):
-                if row := self.c.mysql_fetch_row(result):
+            if result := LIBRARY.mysql_store_result(self.handle):
+                if row := LIBRARY.mysql_fetch_row(result):
                     value = row[0] and row[0].decode("latin1")
-                self.c.mysql_free_result(result)
-            elif self.c.mysql_field_count(self.handle):
+                LIBRARY.mysql_free_result(result)
+            elif LIBRARY.mysql_field_count(self.handle):
                 raise self.failure()
-            self.affected.append(self.c.mysql_affected_rows(self.handle))
-            status = self.c.mysql_next_result(self.handle)
+            self.affected.append(LIBRARY.mysql_affected_rows(self.handle))
+            status = LIBRARY.mysql_next_result(self.handle)
         if status > 0:
             raise self.failure()
         return value
 
     def check(self, statement: Handle, has_failed: int) -> None:
         if has_failed:
-            raise Failure(self.c.mysql_stmt_errno(statement), self.c.mysql_stmt_error(statement))
+            raise Failure(LIBRARY.mysql_stmt_errno(statement), LIBRARY.mysql_stmt_error(statement))
 
     def prepare(self, sql: str) -> Handle:
         """A statement is prepared once, so that the server must prepare it again after DDL."""
         if sql not in self.prepared:
-            statement, text = self.c.mysql_stmt_init(self.handle), sql.encode()
+            statement, text = LIBRARY.mysql_stmt_init(self.handle), sql.encode()
             try:
-                self.check(statement, self.c.mysql_stmt_prepare(statement, text, c_ulong(len(text))))
+                self.check(statement, LIBRARY.mysql_stmt_prepare(statement, text, c_ulong(len(text))))
             except Failure:
-                self.c.mysql_stmt_close(statement)
+                LIBRARY.mysql_stmt_close(statement)
                 raise
             self.prepared[sql] = statement
         return self.prepared[sql]
@@ -105,7 +79,7 @@ class Connection:
         if count := sql.count("?"):
             binds = (Bind * count)(*[Bind(buffer=ctypes.addressof(values), buffer_type=TYPE_LONGLONG)] * count)
             if len(numbers) > 1:
-                self.c.mysql_stmt_attr_set(statement, STMT_ATTR_ARRAY_SIZE, byref(c_uint(len(numbers))))
-            self.check(statement, self.c.mysql_stmt_bind_param(statement, binds))
-        self.check(statement, self.c.mysql_stmt_execute(statement))
-        self.affected.append(self.c.mysql_stmt_affected_rows(statement))
+                LIBRARY.mysql_stmt_attr_set(statement, STMT_ATTR_ARRAY_SIZE, byref(c_uint(len(numbers))))
+            self.check(statement, LIBRARY.mysql_stmt_bind_param(statement, binds))
+        self.check(statement, LIBRARY.mysql_stmt_execute(statement))
+        self.affected.append(LIBRARY.mysql_stmt_affected_rows(statement))

@@ -4,13 +4,13 @@ from dataclasses import replace
 from pathlib import Path
 
 import pymysql
+from harness.node import Node, query, status
 
 from . import restore
 from .cluster import Cluster, CommandFailed
 from .conditions import NEED_BINLOG, Conditions
 from .hindrances import Hindrances
 from .logs import Logs
-from .node import Node, query
 from .oracle import Finding, Oracle
 from .replica import Replica
 from .source import Source
@@ -32,7 +32,7 @@ class Faults:
 
     def configure(self, node: Node, *first: str) -> None:
         with node.connect(self.oracle.timeout) as connection:
-            name = query(connection, "SHOW GLOBAL STATUS LIKE 'wsrep_provider_name'")[0][1]
+            name = status(connection, "wsrep_provider_name")
             for sql in (*first, *self.conditions.statements(is_lockstep=name != "Galera")):
                 query(connection, sql)
 

@@ -6,11 +6,11 @@ from contextlib import ExitStack
 from pathlib import Path
 
 import pymysql
+from harness.node import Node, error_of, query
 
 from .case import DATABASE, PROBE
 from .cluster import Cluster
 from .model import DEADLOCK
-from .node import Node, error_of, query
 
 RECOVERY = 15  # seconds after a fault within which each node must commit
 SWITCHES = {"slow": "slow_query_log", "general": "general_log"}

@@ -3,9 +3,9 @@ from collections import Counter, defaultdict
 from collections.abc import Iterator
 
 import pymysql
+from harness.node import query
 
 from .case import DATABASE, OUTSIDE
-from .node import query
 from .snapshot import quoted
 
 WORDS = ("lorem", "ipsum")  # of columns.long_text

@@ -3,7 +3,7 @@ import time
 from dataclasses import dataclass
 from typing import Any
 
-from .node import Node, query
+from harness.node import Node, query
 
 ENDS = ("quit", "exit", "reset", "kill")
 COM_RESET_CONNECTION = 31

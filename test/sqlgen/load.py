@@ -8,11 +8,11 @@ from dataclasses import dataclass, field, replace
 
 import pymysql
 from pymysql.constants import CLIENT, SERVER_STATUS
+from harness.node import DISCONNECTED, error_of, query
 
-from . import connector, leaving, rounds
+from . import leaving, rounds
 from .case import ACCOUNT_PREFIX, DATABASE, GRANTEE, OTHER_DATABASE, PASSWORD, Step
 from .hindrances import RECOVERY
-from .node import DISCONNECTED, error_of, query
 
 PATIENCE = 0.3  # seconds after which a statement counts as blocked, and other sessions go on
 CATCH_UP = 5  # seconds that a fault waits for the steps before it
@@ -187,8 +187,6 @@ class Load:
 
     def run(self, timeout, is_broken=lambda: False, on_fault=None):
         """Returns False if no statement has ended for timeout seconds, or if is_broken() during a wait."""
-        if any(step.burst for step in self.case.steps):
-            connector.library()
         for session in self.sessions:
             session.start()
         if not self.case.is_paced:

@@ -3,11 +3,12 @@ import os
 from collections.abc import Iterator
 from dataclasses import replace
 
+from harness.node import Node, query
+
 from . import binlog
 from .case import DATABASE, UNLOGGED
 from .cluster import Cluster
 from .conditions import Conditions
-from .node import Node, query
 from .oracle import Finding, Oracle, general
 
 LAST = f"{DATABASE}.last_commits"

@@ -1,8 +1,9 @@
 """What the database may contain, given only what the clients were told. It is pure, and needs no server."""
 from collections import defaultdict
 
+from harness.node import DISCONNECTED
+
 from .case import COUNTER, UNCONVERTED
-from .node import DISCONNECTED
 
 DEADLOCK = 1213
 FAILED_IN_COMMIT = 1180

@@ -8,13 +8,13 @@ from contextlib import ExitStack
 from dataclasses import dataclass
 
 import pymysql
+from harness.node import query
 
 from . import binlog, integrity
 from .books import Books
 from .case import Case
 from .load import Outcome
 from .model import NO, Model, fate_of_failed, told
-from .node import query
 from .snapshot import Snapshot
 
 FATAL = ("crash", "hang", "left", "down")  # the kinds of finding after which a cluster is of no further use

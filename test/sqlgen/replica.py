@@ -5,6 +5,7 @@ from collections.abc import Iterator
 
 import pymysql
 from pymysql.cursors import DictCursor
+from harness.node import Node, query
 
 from . import binlog, load
 from .binlog import position_of
@@ -12,7 +13,6 @@ from .case import UNLOGGED
 from .cluster import Cluster
 from .conditions import Conditions
 from .logs import Logs
-from .node import Node, query
 from .oracle import Finding, Oracle, differences
 from .snapshot import Snapshot
 

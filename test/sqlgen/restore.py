@@ -7,9 +7,10 @@ import os
 import sys
 from pathlib import Path
 
+from harness.node import Node, query
+
 from . import generate, load
 from .case import DATABASE, FIRED
-from .node import Node, query
 from .oracle import Finding, Oracle, differences, self_contradictions
 from .snapshot import Snapshot
 

@@ -5,9 +5,10 @@ from collections.abc import Iterator
 from contextlib import suppress
 from dataclasses import dataclass
 
+from harness.node import DISCONNECTED, Node
+
 from .case import BULK_ROWS, NEXT, Burst, Step
 from .connector import Connection, Failure
-from .node import DISCONNECTED, Node
 
 CLIENT_ERRORS = range(2000, 3000)
 NEEDS_PREPARE = 1615  # after DDL, a server with wsrep_on answers each execution of a bulk UPDATE with it

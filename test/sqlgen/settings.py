@@ -8,11 +8,11 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 
 import pymysql
+from harness.node import query
 
 from .case import ACCOUNT_PREFIX, BINLOG_RUN, DATABASE, PASSWORD, Case, Step
 from .cluster import Cluster
 from .load import DRAWN_GLOBALS
-from .node import query
 from .snapshot import STOP_WORDS
 
 EPISODES = 10

@@ -3,9 +3,9 @@ import re
 from collections import defaultdict
 
 import pymysql
+from harness.node import error_of, query
 
 from .case import ACCOUNT_PREFIX, COMPARED, DATABASE, GRANTEE, OTHER_DATABASE
-from .node import error_of, query
 
 PROGRAMS = f"""
     SELECT 'trigger', trigger_name, event_object_table, CONCAT_WS(' ', action_timing, event_manipulation, action_order,

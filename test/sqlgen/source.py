@@ -2,10 +2,11 @@
 import time
 from collections.abc import Iterator
 
+from harness.node import Node, query
+
 from . import binlog
 from .cluster import Cluster
 from .conditions import Conditions
-from .node import Node, query
 from .oracle import Finding, Oracle
 from .replica import change_master, replica_status
 

@@ -11,7 +11,7 @@ import pymysql
 from lifecycle.base import CLIENT_BOUND
 from lifecycle.host import Host
 from lifecycle.world import World, require
-from sqlgen.node import Node, query
+from harness.node import Node, query
 
 from .pacer import Pacer
 from .setup import ACCOUNTS, DAEMON_PORT, LARGE_ROWS, PLUGIN_PORT

@@ -8,7 +8,7 @@ from typing import Callable
 import pymysql
 
 from lifecycle.journal import Journal
-from sqlgen.node import error_of
+from harness.node import error_of
 
 Step = Callable[[int], object]  # takes the number of the round
 LOGGED_FAILURES = 5  # of each kind

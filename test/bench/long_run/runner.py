@@ -2,7 +2,8 @@
 import time
 from pathlib import Path
 
-from lifecycle.base import COMMAND_BOUND, Finding, wait_until
+from harness import wait_until
+from lifecycle.base import COMMAND_BOUND, Finding
 from lifecycle.journal import Journal
 from lifecycle.lab import Lab
 from lifecycle.runner import keep_evidence

@@ -12,7 +12,7 @@ from lifecycle.edge import PASSWORD, STORE_PORT
 from lifecycle.host import NODE_FILE, OPTIONS, Host
 from lifecycle.plan import SETTINGS as LIFECYCLE_SETTINGS
 from lifecycle.world import World
-from sqlgen.node import query
+from harness.node import query
 
 LOG_SIZE = "12M"
 SETTINGS = {**LIFECYCLE_SETTINGS, "arbitrators": 1, "archive": "s3", "flush": 1, "profile": "log_key",

@@ -17,7 +17,7 @@ from pymysql.constants import CLIENT
 sys.dont_write_bytecode = True
 sys.path.append(os.path.join(os.path.dirname(os.path.realpath(__file__)), "../.."))
 from sqlgen import connector  # noqa: E402
-from sqlgen.node import Node  # noqa: E402
+from harness.node import Node  # noqa: E402
 
 OK, DEADLOCK, DURING_COMMIT, LOST = 0, 1213, 1180, 2013
 IS_PATCHED = os.environ.get("LOCKSTEP_SERVER_PATCHES") != "no"

@@ -7,8 +7,9 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 sys.dont_write_bytecode = True
-sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "bench"))
-from sqlclient import LIBRARY, Connection, SqlError  # noqa: E402
+sys.path.insert(0, str(Path(__file__).resolve().parents[2]))
+from harness.libmariadb import LIBRARY  # noqa: E402
+from harness.sqlclient import Connection, SqlError  # noqa: E402
 
 RESET = "a reset of the connection"
 READ = "SELECT v FROM t.r"

@@ -10,8 +10,8 @@ import unicodedata
 from pathlib import Path
 
 sys.dont_write_bytecode = True
-sys.path.append(os.path.join(os.path.dirname(os.path.realpath(__file__)), "../../bench"))
-from sqlclient import Connection, SqlError  # noqa: E402
+sys.path.append(os.path.join(os.path.dirname(os.path.realpath(__file__)), "../.."))
+from harness.sqlclient import Connection, SqlError  # noqa: E402
 
 CASES = {}
 

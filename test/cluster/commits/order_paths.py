@@ -9,8 +9,8 @@ import sys
 import time
 
 sys.dont_write_bytecode = True
-sys.path.append(os.path.join(os.path.dirname(os.path.realpath(__file__)), "../../bench"))
-from sqlclient import Connection  # noqa: E402
+sys.path.append(os.path.join(os.path.dirname(os.path.realpath(__file__)), "../.."))
+from harness.sqlclient import Connection  # noqa: E402
 
 BESIDE, ALONE = "beside", "alone"
 FAMILY = ["CREATE TABLE p (id INT PRIMARY KEY, code INT UNIQUE, v INT)",

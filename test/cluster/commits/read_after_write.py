@@ -10,8 +10,8 @@ import uuid
 from pathlib import Path
 
 sys.dont_write_bytecode = True
-sys.path.append(str(Path(__file__).resolve().parents[2] / "bench"))
-from sqlclient import Connection  # noqa: E402
+sys.path.append(str(Path(__file__).resolve().parents[2]))
+from harness.sqlclient import Connection  # noqa: E402
 
 
 def main(rows: int, sockets: list[str]) -> None:

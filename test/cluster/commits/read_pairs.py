@@ -5,8 +5,8 @@ import os
 import sys
 
 sys.dont_write_bytecode = True
-sys.path.append(os.path.join(os.path.dirname(os.path.realpath(__file__)), "../../bench"))
-from sqlclient import Connection  # noqa: E402
+sys.path.append(os.path.join(os.path.dirname(os.path.realpath(__file__)), "../.."))
+from harness.sqlclient import Connection  # noqa: E402
 
 writer, *readers = [Connection(socket) for socket in sys.argv[2:]]
 for connection in (writer, *readers):

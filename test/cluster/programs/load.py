@@ -12,8 +12,8 @@ import sys
 import time
 
 sys.dont_write_bytecode = True
-sys.path.append(os.path.join(os.path.dirname(os.path.realpath(__file__)), "../../bench"))
-from sqlclient import Connection, SqlError  # noqa: E402
+sys.path.append(os.path.join(os.path.dirname(os.path.realpath(__file__)), "../.."))
+from harness.sqlclient import Connection, SqlError  # noqa: E402
 
 DUPLICATE_KEY = 1062
 NO_SERVER = 2002

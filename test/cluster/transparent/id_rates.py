@@ -12,8 +12,8 @@ import time
 from typing import NamedTuple
 
 sys.dont_write_bytecode = True
-sys.path.append(os.path.join(os.path.dirname(os.path.realpath(__file__)), "../../bench"))
-from sqlclient import Connection, SqlError  # noqa: E402
+sys.path.append(os.path.join(os.path.dirname(os.path.realpath(__file__)), "../.."))
+from harness.sqlclient import Connection, SqlError  # noqa: E402
 
 CLIENTS = 6
 DEADLOCK = 1213

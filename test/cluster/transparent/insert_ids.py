@@ -14,8 +14,8 @@ import threading
 import time
 
 sys.dont_write_bytecode = True
-sys.path.append(os.path.join(os.path.dirname(os.path.realpath(__file__)), "../../bench"))
-from sqlclient import Connection, SqlError  # noqa: E402
+sys.path.append(os.path.join(os.path.dirname(os.path.realpath(__file__)), "../.."))
+from harness.sqlclient import Connection, SqlError  # noqa: E402
 
 DEADLOCK = 1213
 TABLES = {

@@ -10,7 +10,8 @@ from collections.abc import Callable
 from concurrent.futures import Future, ThreadPoolExecutor, wait
 
 import forms
-from sqlclient import LIBRARY, Connection, SqlError
+from harness.libmariadb import LIBRARY
+from harness.sqlclient import Connection, SqlError
 
 CONFLICTS = {1213, 1020}
 TIMEOUT = 1205
@@ -19,8 +20,6 @@ DDL_WHILE_PAUSED = "1047: Aborting TOI: Replication paused"  # the server's own 
 NO_SUCH_FORM = {1064, 1295, 1303, 1314, 1336, 1357, 1415, 1422, 1445}
 HOLD_SECONDS = 0.04  # for a read that does not wait to get ahead of the applier
 CONTEND_SECONDS = 0.4
-LIBRARY.mysql_stmt_init.restype = ctypes.c_void_p
-LIBRARY.mysql_stmt_error.restype = ctypes.c_char_p
 
 
 class Finding(Exception):
@@ -30,7 +29,7 @@ class Finding(Exception):
 
 
 def execute_binary(link: Connection, text: str) -> None:
-    handle, encoded = ctypes.c_void_p(LIBRARY.mysql_stmt_init(link.handle)), text.encode()
+    handle, encoded = LIBRARY.mysql_stmt_init(link.handle), text.encode()
     try:
         if (LIBRARY.mysql_stmt_prepare(handle, encoded, ctypes.c_ulong(len(encoded)))
                 or LIBRARY.mysql_stmt_execute(handle)
@@ -44,7 +43,7 @@ def execute(link: Connection, text: str) -> None:
     """Also reads the further results of a stored program."""
     link.execute(text)
     while (more := LIBRARY.mysql_next_result(link.handle)) == 0:
-        LIBRARY.mysql_free_result(ctypes.c_void_p(LIBRARY.mysql_store_result(link.handle)))
+        LIBRARY.mysql_free_result(LIBRARY.mysql_store_result(link.handle))
     if more > 0:
         raise link.error()
 

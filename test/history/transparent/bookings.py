@@ -6,7 +6,7 @@ from typing import NamedTuple
 
 from checker import FAIL, INFO, OK, Findings
 from clients import Paced
-from sqlclient import SqlError
+from harness.sqlclient import SqlError
 from workload import NOT_COMMITTED
 
 ROOMS = (1, 2, 3)

@@ -5,8 +5,8 @@ import time
 from typing import Optional
 
 from checker import FAIL, INFO, OK
+from harness.sqlclient import SqlError
 from record import Draw, Sequence, Tenure, Write
-from sqlclient import SqlError
 from workload import NOT_COMMITTED, Client
 
 BRIEF_LOCKS = ["brief1", "brief2"]

@@ -7,7 +7,7 @@ from concurrent.futures import ThreadPoolExecutor
 
 from checker import Findings
 from faults import NODES
-from sqlclient import Connection
+from harness.sqlclient import Connection
 
 KINDS = {"pause": "FLUSH TABLES WITH READ LOCK", "lag": "LOCK TABLES h.gate READ"}
 LOCK = "contested"

@@ -9,8 +9,8 @@ import bookings
 from checker import OK, Findings
 from clients import BRIEF_LOCKS, LONG_LOCK, SEQUENCES, Drawer, Holder
 from faults import NODES
+from harness.sqlclient import Connection, SqlError
 from record import Draw, Run, Schedule
-from sqlclient import Connection, SqlError
 from workload import ANSWER_SECONDS, Client, Shared
 
 PERIODS = (3, 7)  # seconds; a second run is the easier to tell from a late one, the longer the period is

@@ -2,9 +2,11 @@
 import re
 import time
 
+from harness import wait_until
+
 from .. import oracle, stock
 from ..action import MANNERS, action, complete, need, operate
-from ..base import CLIENT_BOUND, Finding, wait_until
+from ..base import CLIENT_BOUND, Finding
 from ..excuses import Excuse
 from ..world import require
 from .data import MISTAKES, as_client, expect, make_mistake, voter

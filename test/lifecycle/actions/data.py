@@ -3,10 +3,11 @@ import contextlib
 import time
 
 import pymysql
+from harness import wait_until
 
 from .. import ledger, oracle, repairs, stock
 from ..action import MANNERS, Step, action, complete, need
-from ..base import CLIENT_BOUND, Finding, wait_until
+from ..base import CLIENT_BOUND, Finding
 from ..excuses import Excuse
 from ..host import Host
 from ..world import World

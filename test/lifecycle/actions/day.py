@@ -7,10 +7,11 @@ from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 
 import pymysql
-from sqlgen.node import Node, error_of, query
+from harness import wait_until
+from harness.node import Node, error_of, query
 
 from ..action import Step, action, need
-from ..base import CLIENT_BOUND, COMMAND_BOUND, WRITER_BOUND, Finding, wait_until
+from ..base import CLIENT_BOUND, COMMAND_BOUND, WRITER_BOUND, Finding
 from ..host import Host
 from ..world import World
 from .data import DEADLOCK, as_client

@@ -1,9 +1,11 @@
 """Disks, machines and sites that are lost. Each begins in a healthy cluster, so that a copy of the data survives."""
 import time
 
+from harness import wait_until
+
 from .. import advice, oracle
 from ..action import action, need
-from ..base import CLIENT_BOUND, Finding, wait_until
+from ..base import CLIENT_BOUND, Finding
 from . import faults
 
 

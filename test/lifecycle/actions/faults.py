@@ -3,8 +3,10 @@ import os
 import signal
 import time
 
+from harness import wait_until
+
 from ..action import Step, action, need
-from ..base import CLIENT_BOUND, DAY, Finding, wait_until
+from ..base import CLIENT_BOUND, DAY, Finding
 from ..edge import STORE_PORT
 from ..excuses import Excuse
 from ..host import Host

@@ -1,9 +1,11 @@
 """Everyday commands. They may be refused, and they run during faults too."""
 from collections.abc import Callable
 
+from harness import wait_until
+
 from .. import shared
 from ..action import MANNERS, Step, action, complete, need, operate
-from ..base import CLIENT_BOUND, Finding, wait_until
+from ..base import CLIENT_BOUND, Finding
 from ..command import Result
 from ..host import Host
 from ..world import World

@@ -5,7 +5,7 @@ from collections.abc import Iterator
 import pymysql
 from pymysql import Connection
 
-from ..node import Node, error_of, query
+from harness.node import Node, error_of, query
 
 Contents = dict[tuple[str, str], list[str]]  # (kind, name) -> lines
 SYSTEM = "('mysql', 'sys', 'information_schema', 'performance_schema')"

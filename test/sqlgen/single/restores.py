@@ -8,9 +8,9 @@ from collections import Counter
 from pathlib import Path
 
 import pymysql
+from harness.node import Node
 
 from ..case import Case
-from ..node import Node
 from . import contents
 from .side import Side
 from .trace import Checkpoint, disagreements, play

@@ -2,8 +2,8 @@
 # Like ../cluster.sh, for one SIDE of the comparison: single, lockstep or galera. All have the same settings.
 # READABLE is the only directory whose files SQL may use. With TRANSPARENT, cluster.transparent makes the ids consecutive.
 set -u
-# shellcheck source=scripts/lib/cluster.sh
-. "$(dirname "$0")/../../../scripts/lib/cluster.sh"
+# shellcheck source=test/harness/serve.sh
+. "$(dirname "$0")/../../harness/serve.sh"
 
 start_single() {
     NODE_CNF+=$'\nwsrep-on=OFF\nwsrep-provider=none'
@@ -16,7 +16,7 @@ start_galera() { cluster_start 3; }
 start() {
     profile_without schema "a single server would lack it" >/dev/null
     profile_without events "an event would write at another moment on each side" >/dev/null
-    work_begin && "start_$SIDE"
+    work_begin && "start_$SIDE" 2> >(grep -v 'failed to retrieve the MAC address' >&2)
 }
 
 # Statistics that change in the background would change plans, and with them the order of rows.
@@ -30,6 +30,4 @@ NODE_CNF=$(
 engines=${TRANSPARENT:+convert}
 export LOCKSTEP_PROVIDER_OPTIONS="cluster.transparent=${TRANSPARENT:-no};cluster.other_engines=${engines:-keep}" # Galera would refuse them
 THREADS=1
-start 2> >(grep -v 'failed to retrieve the MAC address' >&2) >&2 </dev/null || exit 1
-printf '%s\n' "$LS_WORK" "${MYSQL_PWD:-}" "$(node_pid 1) $(node_pid 2) $(node_pid 3)"
-read -r _
+serve "$@"

@@ -5,7 +5,7 @@ import time
 import pymysql
 from pymysql.constants import CLIENT, COMMAND
 
-from ..node import Node, error_of
+from harness.node import Node, error_of
 
 STATES = {0x1: "in a transaction", 0x2: "autocommit", 0x2000: "read only"}  # flags of the protocol's OK packet
 Answer = dict[str, list[str]]  # aspect -> lines

@@ -7,19 +7,15 @@ from pathlib import Path
 
 import pymysql
 from pymysql import Connection
+from harness.node import query, status
 
 from .. import mysqltest
 from ..cluster import Cluster
-from ..node import query
 from . import contents
 
 WITHDRAWAL_SECONDS = 6  # a report may stand so long, until the nodes have seen that they are equal
 ACCOUNTS = "SELECT IF(JSON_VALUE(priv, '$.is_role'), CONCAT('ROLE IF EXISTS ', QUOTE(user)), " \
            "CONCAT('USER IF EXISTS ', QUOTE(user), '@', QUOTE(host))) FROM mysql.global_priv"
-
-
-def status(connection: Connection, name: str) -> str:
-    return query(connection, f"SHOW GLOBAL STATUS LIKE '{name}'")[0][1]
 
 
 class Side(Cluster):

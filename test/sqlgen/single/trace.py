@@ -8,8 +8,8 @@ from dataclasses import dataclass, field
 from typing import NamedTuple
 
 import pymysql
+from harness.node import error_of, query
 
-from ..node import error_of, query
 from ..oracle import Oracle
 from .contents import LOCKED, Contents
 from .session import Session
