@@ -14,8 +14,6 @@ typedef int (*loader_fn)(wsrep_t *self);
 
 EXPORT const char *const wsrep_interface_version = WSREP_INTERFACE_VERSION;
 EXPORT int wsrep_loader(wsrep_t *self);
-EXPORT int wsrep_init_allowlist_service_v1(void *service);
-EXPORT void wsrep_deinit_allowlist_service_v1(void);
 
 static void *library; /* of the real one */
 static wsrep_apply_cb_t server_apply;
@@ -64,21 +62,24 @@ int wsrep_loader(wsrep_t *self)
     return rc;
 }
 
-/* The server starts no provider without it. */
-int wsrep_init_allowlist_service_v1(void *service)
-{
-    int (*real)(void *service) = NULL;
-
-    *(void **)&real = dlsym(library, "wsrep_init_allowlist_service_v1");
-    return real != NULL ? real(service) : -1;
-}
-
-void wsrep_deinit_allowlist_service_v1(void)
-{
-    void (*real)(void) = NULL;
-
-    *(void **)&real = dlsym(library, "wsrep_deinit_allowlist_service_v1");
-    if (real != NULL) {
-        real();
+#define PASS_SERVICE(name)                                                                         \
+    EXPORT int wsrep_init_##name##_service_v1(void *service);                                      \
+    EXPORT void wsrep_deinit_##name##_service_v1(void);                                            \
+    int wsrep_init_##name##_service_v1(void *service)                                              \
+    {                                                                                              \
+        int (*real)(void *service) = NULL;                                                         \
+        *(void **)&real = dlsym(library, __func__);                                                \
+        return real != NULL ? real(service) : -1;                                                  \
+    }                                                                                              \
+    void wsrep_deinit_##name##_service_v1(void)                                                    \
+    {                                                                                              \
+        void (*real)(void) = NULL;                                                                 \
+        *(void **)&real = dlsym(library, __func__);                                                \
+        if (real != NULL) {                                                                        \
+            real();                                                                                \
+        }                                                                                          \
     }
-}
+
+/* The server needs these of a provider. */
+PASS_SERVICE(allowlist)
+PASS_SERVICE(config)

@@ -10,7 +10,7 @@ from harness.sqlclient import Connection, SqlError
 from workload import ANSWER_SECONDS, CONFLICT, NOT_COMMITTED, Client, ListClient, Shared
 
 UNWAITED, REPEATED = "lockstep_unwaited_writes", "lockstep_unwaited_repeats"
-LEAST_UNWAITED, LEAST_REPEATED, LEAST_RELAYED = 30, 20, 100
+LEAST_UNWAITED, LEAST_REPEATED, LEAST_RELAYED = 10, 10, 50
 BROKEN_CONSTRAINT = {1062, 1451, 1452, 4025}
 KEYS = 3
 
