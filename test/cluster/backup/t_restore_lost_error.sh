@@ -6,6 +6,7 @@
 # shellcheck source=test/cluster/lib/backup.sh
 . "$(dirname "$0")/lib/backup.sh"
 test_begin
+needs_patches "DDL that all nodes execute at once"
 must gcc -shared -fPIC -o "$LS_WORK/hold_ddl.so" shims/hold_ddl.c
 NODE_PRELOAD=$LS_WORK/hold_ddl.so
 ignoring_ddl_errors
@@ -32,3 +33,5 @@ expect "a restore to the latest commit needs no decision" restores_to 0 3 --to l
 expect "and names the statement" ctl_said "RENAME TABLE.* fails here .*before the nodes could log"
 must node_start 3 --wsrep-new-cluster
 expect "it has the cluster's rows" tables_equal "1 3" t.k
+LOCKSTEP_SERVER_PATCHES=no expect "a restore without patches, which has only the error's text, needs none either" restores_to 0 3 --to latest
+expect "and it names the statement too" ctl_said "RENAME TABLE.* fails here \(.*before the nodes could log"
