@@ -1,6 +1,6 @@
 # Lockstep: one library per second-level folder, each with the same few lines.
 cmake_minimum_required(VERSION 4.4)
-project(lockstep VERSION 0.8.0 LANGUAGES C)
+project(lockstep VERSION 0.9.0 LANGUAGES C)
 
 if(CMAKE_C_COMPILER_ID STREQUAL "GNU" AND CMAKE_C_COMPILER_VERSION VERSION_LESS 16 OR
    CMAKE_C_COMPILER_ID STREQUAL "Clang" AND CMAKE_C_COMPILER_VERSION VERSION_LESS 22)

@@ -16,7 +16,7 @@
 %global reload [ ! -d /run/systemd/system ] || systemctl daemon-reload || :
 
 Name:           lockstep
-Version:        0.8.0
+Version:        0.9.0
 Release:        1%{?dist}
 Summary:        Synchronous multi-master replication for MariaDB
 # The status plugin contains inline code from MariaDB's headers.
