@@ -337,6 +337,9 @@ def replays():
             if error != OK and client.open:
                 check("  and the connection goes on", OK,
                       answer(client, "SET autocommit = 1; BEGIN; DELETE FROM t; COMMIT"))
+    if IS_PATCHED:
+        with begin() as client:
+            check("the text of an OK", (OK, True), (replayed(client, write), b"Records: 1 " in client._result.message))
 
 
 def hammer(node, query, end):

@@ -24,6 +24,7 @@ static thread_local struct {
     uint64_t trx_id;
     const char *error; /* NULL: OK is the right answer */
     int64_t row_count;
+    struct ls_answer answer; /* the statement's own, from before its commit */
 } replayed;
 
 static bool is_in_state(const void *connection, const char *state)
@@ -58,6 +59,8 @@ void ls_statement_end_note_rollback(void)
         replayed.trx_id = ls_symbols.transaction_id(connection);
         replayed.error = error_after_replay();
         replayed.row_count = row_count != NULL && !ls_server_is_in_transaction() ? *row_count : 0;
+        replayed.answer = ls_connection_take_answer(connection);
+        ls_connection_put_answer(connection, &replayed.answer);
     }
 }
 
@@ -86,6 +89,12 @@ static void answer_replayed(void *connection, int *pending, bool has_created_tab
         if (row_count != NULL && replayed.row_count > 0) {
             *row_count = replayed.row_count;
         }
+    }
+    if (error == NULL && replayed.answer.status == LS_DA_OK) {
+        const struct ls_answer servers = ls_connection_take_answer(connection);
+
+        ls_connection_put_answer(connection,
+                                 servers.status == LS_DA_OK ? &replayed.answer : &servers);
     }
     if (error != NULL) {
         *pending = LS_PENDING_COMMIT_ERROR;

@@ -6,7 +6,8 @@
  *
  * A commit that the server has to replay fails at first, and so ends its statement. After the
  * replay the server answers OK, also if the commit was only the first step of DDL, of BEGIN or of
- * SET autocommit, or if the client is reading rows. In a stored program it forgets ROW_COUNT(). */
+ * SET autocommit, or if the client is reading rows. It drops the text of its OK, from which some
+ * drivers take the number of changed rows. In a stored program it forgets ROW_COUNT(). */
 #ifndef LS_PROVIDER_MARIADB_HOOKS_STATEMENT_END_H
 #define LS_PROVIDER_MARIADB_HOOKS_STATEMENT_END_H
 
