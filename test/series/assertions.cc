@@ -447,6 +447,7 @@ INLINE void check_objects()
     FIELD(ls_parsed, routine_count, LEX, sroutines.records);
     FIELD(ls_server_open_tables, observer, Open_tables_state, m_reprepare_observer);
     FIELD(ls_server_open_tables, table, Open_tables_state, open_tables);
+    FIELD(ls_server_routine_caches, procedures, Sp_caches, sp_proc_cache);
     FIELD(ls_server_table_use, next, TABLE_LIST, next_global);
     FIELD(ls_server_time, year, MYSQL_TIME, year);
     FIELD(ls_server_time, month, MYSQL_TIME, month);

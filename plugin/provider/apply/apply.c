@@ -28,6 +28,7 @@
 #include "plugin/provider/mariadb/server/applier/opened_tables.h"
 #include "plugin/provider/mariadb/server/applier/origin_settings.h"
 #include "plugin/provider/mariadb/server/durability/innodb.h"
+#include "plugin/provider/mariadb/server/session/routine_cache.h"
 #include "plugin/provider/mariadb/server/session/session.h"
 #include "plugin/provider/mariadb/server/transparent/row_claims.h"
 #include "plugin/provider/node/backup_hold.h"
@@ -432,6 +433,7 @@ static bool call_server(struct ls_provider *p, void *recv_ctx, const struct ls_i
         ls_retry_await_files(p, &r->toi.run);
     }
     if (isolated) {
+        ls_routine_cache_clear();
         ls_remote_toi_begin(p, &r->toi);
     }
     ls_running_apply(item->seqno);

@@ -22,12 +22,14 @@
 #include "plugin/provider/mariadb/formats/rewrite.h"
 #include "plugin/provider/mariadb/hooks/binlog.h"
 #include "plugin/provider/mariadb/hooks/exempt.h"
+#include "plugin/provider/mariadb/hooks/parsed.h"
 #include "plugin/provider/mariadb/hooks/read_session.h"
 #include "plugin/provider/mariadb/server/abi/server.h"
 #include "plugin/provider/mariadb/server/checks/accounts.h"
 #include "plugin/provider/mariadb/server/checks/routine_grants.h"
 #include "plugin/provider/mariadb/server/locks/backup_lock.h"
 #include "plugin/provider/mariadb/server/locks/lock_holders.h"
+#include "plugin/provider/mariadb/server/session/routine_cache.h"
 #include "plugin/provider/mariadb/server/session/statement_session.h"
 #include "plugin/provider/node/backup_hold.h"
 #include "plugin/provider/node/fatal.h"
@@ -502,6 +504,24 @@ static wsrep_status_t start(struct ls_provider *p, struct ls_ddl_request *r, wsr
     return status;
 }
 
+/* Any other statement may have loaded routines already, or be part of one. */
+static void forget_routines(void)
+{
+    void *connection = ls_server_connection();
+    const struct ls_parsed *parsed = connection != NULL ? ls_parsed_find(connection) : NULL;
+
+    if (parsed == NULL || !ls_parsed_is_outermost(parsed, connection) ||
+        !ls_statement_session_is_known()) {
+        return;
+    }
+    const struct ls_sql_text text = ls_statement_session_text();
+    const struct ls_lexer first = ls_lexer_begin(&text);
+
+    if (!first.passed_executable && ls_lexer_is(&first, "GRANT|REVOKE")) {
+        ls_routine_cache_clear();
+    }
+}
+
 wsrep_status_t ls_toi_start(wsrep_t *self, wsrep_conn_id_t conn, const wsrep_key_t *keys,
                             size_t keys_num, const wsrep_buf_t *action, size_t count,
                             uint32_t flags, wsrep_trx_meta_t *meta)
@@ -531,6 +551,7 @@ wsrep_status_t ls_toi_start(wsrep_t *self, wsrep_conn_id_t conn, const wsrep_key
         ls_backup_hold_ordered(p, meta->gtid.seqno);
         ls_node_binlog_statement_begin(p);
         ls_origin_passwords_show_hashes(&r->passwords);
+        forget_routines();
     } else {
         if (status != WSREP_TRX_FAIL) { /* else the server replicates its text again */
             ls_origin_passwords_hide_text(&r->passwords);

@@ -233,6 +233,12 @@ struct ls_server_open_tables {
     const void *table; /* the one that was opened last */
 };
 
+/* The beginning of an Sp_caches, which is a base of the connection */
+struct ls_server_routine_caches {
+    unsigned long unused_version;
+    const void *procedures;
+};
+
 /* An Ha_trx_info: a storage engine's part in a statement or a transaction */
 struct ls_server_engine_part {
     const void *next, *engine;

@@ -389,6 +389,10 @@ typedef void ls_server_error_handler(unsigned code, const char *text, unsigned l
     FN(0, lacks_access, "_Z12check_accessP3THD11privilege_tPKcPS1_P22st_grant_internal_infobb",    \
        bool, void *thd, unsigned long long privileges, const char *db, void *granted, void *cache, \
        bool ignores_tables, bool is_quiet)                                                         \
+    /* a GRANT finds no routine that was dropped */                                                \
+    FN(0, procedure_cache, "_ZNK20Sp_handler_procedure9get_cacheEP3THD", void *, const void *kind, \
+       void *thd)                                                                                  \
+    FN(0, clear_routines, "_ZN9Sp_caches15sp_caches_clearEv", void, void *caches)                  \
     /* RSU needs a privilege */                                                                    \
     FN(LS_FOR_SAFETY, lacks_privilege, "_Z19check_global_accessP3THD11privilege_tb", bool,         \
        void *thd, unsigned long long privileges, bool is_quiet)                                    \
