@@ -326,8 +326,8 @@ static bool is_in_touch(struct ls_provider *p)
     return is;
 }
 
-/* A write waits first on a node that may be stalled or cut off. That wait ends at a timeout, and
- * leaves no doubt about the outcome. Neither holds once the write-set is sent. */
+/* A write waits first on a node that may be stalled, as behind DDL, or cut off. That wait ends at a
+ * timeout, and leaves no doubt about the outcome. Neither holds once the write-set is sent. */
 static bool may_put_off(void *ctx, int64_t *applied)
 {
     struct ls_provider *p = ctx;
@@ -335,7 +335,8 @@ static bool may_put_off(void *ctx, int64_t *applied)
     *applied = ls_monitor_position(&p->apply_order);
     return ls_state_accepts_writes(p) && !ls_replica_is(p) && is_in_touch(p) &&
            (*applied >= atomic_load(&p->stall.queued) ||
-            ls_clock_us() - atomic_load(&p->stall.moving_us) < MOVING_US);
+            (ls_clock_us() - atomic_load(&p->stall.moving_us) < MOVING_US &&
+             !is_statement(p, *applied + 1)));
 }
 
 /* A wait that will probably end in a repetition is left to that repetition. */
