@@ -336,7 +336,7 @@ static bool may_put_off(void *ctx, int64_t *applied)
     return ls_state_accepts_writes(p) && !ls_replica_is(p) && is_in_touch(p) &&
            (*applied >= atomic_load(&p->stall.queued) ||
             (ls_clock_us() - atomic_load(&p->stall.moving_us) < MOVING_US &&
-             !is_statement(p, *applied + 1)));
+             *applied >= atomic_load(&p->stall.last_ddl)));
 }
 
 /* A wait that will probably end in a repetition is left to that repetition. */

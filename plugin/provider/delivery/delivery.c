@@ -255,6 +255,7 @@ static struct certified read_writeset(struct ls_provider *p, const struct ls_str
     }
     ws.passed_keys = view.key_count;
     if ((ws.header.flags & LS_WS_ISOLATION) != 0) {
+        atomic_store(&p->stall.last_ddl, e->seqno);
         ls_ddl_ordered(p, e, &ws.header, is_of_this_connection(p, e));
         ls_streams_statement(&p->streams, e->seqno, &view);
         ls_id_steps_note_ddl(&view);

@@ -300,7 +300,8 @@ struct ls_stall {
     /* The last seqno that was queued for the appliers; and when one was, after they had advanced.
      */
     _Atomic int64_t queued, moving_us;
-    int64_t applied_then; /* [D] */
+    int64_t applied_then;     /* [D] */
+    _Atomic int64_t last_ddl; /* the seqno of the last TOI statement that was delivered */
 };
 
 /* What ddl/build/builds.h and stall.h tell each other. */
