@@ -156,6 +156,7 @@ enum ls_pending_error {
 #define LS_MDL_SHARED_NO_WRITE 7
 #define LS_MDL_SHARED_NO_READ_WRITE 8 /* what LOCK TABLES ... WRITE holds; DDL holds more */
 #define LS_MDL_EXCLUSIVE 9
+#define LS_MDL_BACKUP_WAIT_FLUSH 2
 #define LS_MDL_BACKUP_WAIT_DDL 3
 #define LS_MDL_BACKUP_WAIT_COMMIT 4
 #define LS_MDL_BACKUP_FTWRL2 6

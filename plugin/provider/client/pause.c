@@ -9,6 +9,7 @@
 #include "plugin/provider/delivery/context.h"
 #include "plugin/provider/mariadb/server/abi/server.h"
 #include "plugin/provider/mariadb/server/durability/innodb.h"
+#include "plugin/provider/mariadb/server/locks/backup_lock.h"
 #include "plugin/provider/mariadb/server/session/client_socket.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/state.h"
@@ -17,6 +18,9 @@
 
 #include "wsrep/base/logger.h"
 #include "wsrep/os/clock.h"
+
+/* From the desync of a BLOCK_DDL, which does not end the statement, to its pause, which does. */
+static thread_local bool lacks_backup_lock;
 
 /* Once the node has left, nothing more is applied, whatever was delivered. */
 static bool ends_wait(void *arg)
@@ -52,7 +56,7 @@ static bool is_drained(struct ls_provider *p)
 }
 
 /* Whether the client that asks for the pause is killed or gone, or has a lock that the drain needs.
- * The server cannot be told that a pause has failed, so the connection is closed. */
+ * The server ignores a failed pause of a global read lock, so the connection is closed. */
 static bool is_abandoned(struct ls_provider *p)
 {
     int64_t waiter;
@@ -115,6 +119,10 @@ wsrep_seqno_t ls_pause_begin(wsrep_t *self)
 {
     struct ls_provider *p = ls_node_of(self);
 
+    if (lacks_backup_lock) {
+        lacks_backup_lock = false;
+        return WSREP_SEQNO_UNDEFINED;
+    }
     ls_sync_wait_before_pause(p);
     struct ls_engine *e = ls_node_use_engine(p);
     ls_mutex_lock(&p->lock);
@@ -198,6 +206,7 @@ wsrep_status_t ls_pause_desync(wsrep_t *self)
 {
     struct ls_provider *p = ls_node_of(self);
 
+    lacks_backup_lock = !ls_backup_lock_take_before_pause();
     if (!ls_state_accepts_writes(p)) {
         return WSREP_CONN_FAIL;
     }

@@ -14,9 +14,6 @@ static bool is_closed(const struct ls_provider *p)
  * wait forever. Likewise an applier that waits for a vote needs the votes. `lock` is held. */
 static bool must_deliver(const struct ls_provider *p)
 {
-    if (p->gate.pause == LS_PAUSE_DRAINING && p->gate.statements > 0) {
-        return true;
-    }
     return (p->gate.pause == LS_PAUSE_DRAINING || p->gate.dumping) &&
            (atomic_load(&p->gate.victims) > 0 || atomic_load(&p->gate.votes_awaited) > 0);
 }
@@ -64,23 +61,6 @@ void ls_gate_for_dump(struct ls_provider *p, bool on)
     p->gate.dumping = on;
     ls_cond_broadcast(&p->changed);
     ls_mutex_unlock(&p->lock);
-}
-
-bool ls_gate_statement_begin(struct ls_provider *p)
-{
-    ls_mutex_lock(&p->lock);
-    bool open = p->gate.pause == LS_PAUSE_OFF;
-    p->gate.statements += open;
-    ls_mutex_unlock(&p->lock);
-    return open;
-}
-
-void ls_gate_statement_end(struct ls_provider *p)
-{
-    ls_mutex_lock(&p->lock);
-    p->gate.statements--;
-    ls_mutex_unlock(&p->lock);
-    ls_gate_recheck(p);
 }
 
 void ls_gate_resume(struct ls_provider *p)

@@ -12,11 +12,6 @@ bool ls_gate_pass(struct ls_provider *p);
 bool ls_gate_is_closed(struct ls_provider *p);
 /* Closes the gate during a mysqldump SST, which reads the tables one after the other. */
 void ls_gate_for_dump(struct ls_provider *p, bool on);
-/* Around a local TOI statement that already has the server's backup lock, as CREATE VIEW does. A
- * backup pauses the node and then waits for that lock, so the pause must let the statement finish
- * (trap 42). False: a pause has begun, and the statement must fail. */
-bool ls_gate_statement_begin(struct ls_provider *p);
-void ls_gate_statement_end(struct ls_provider *p);
 /* A BF-aborted transaction or a vote now needs delivery to continue. */
 void ls_gate_resume(struct ls_provider *p);
 /* That need has ended. */

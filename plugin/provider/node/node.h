@@ -242,7 +242,6 @@ struct ls_gate {
     unsigned long pauser;      /* the connection that has asked for it */
     bool parked;               /* the delivery thread has stopped */
     bool dumping;              /* it must also stop during a mysqldump SST */
-    int statements;            /* local TOI statements that a pause must let finish */
     _Atomic bool went_on;      /* it continued while pause() was draining */
     _Atomic int victims;       /* transactions that were BF-aborted in state SENT */
     _Atomic int votes_awaited; /* threads that wait for the result of a vote */

@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# CREATE VIEW has the backup lock before it is ordered. A backup that pauses the node meanwhile lets it finish.
+# CREATE VIEW has the backup lock before it is ordered. A backup that begins meanwhile lets it finish.
 # shellcheck source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
 test_begin

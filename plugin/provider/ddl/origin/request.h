@@ -159,7 +159,6 @@ struct ls_ddl_request {
     /* Until it has ended. */
     struct ls_local_toi toi;
     unsigned withdrawals;
-    bool delays_pause;
     struct ls_ddl_passwords passwords;
     struct ls_ddl_safety safety;
     struct ls_ddl_write write;

@@ -27,13 +27,11 @@
 #include "plugin/provider/mariadb/server/abi/server.h"
 #include "plugin/provider/mariadb/server/checks/accounts.h"
 #include "plugin/provider/mariadb/server/checks/routine_grants.h"
-#include "plugin/provider/mariadb/server/locks/backup_lock.h"
 #include "plugin/provider/mariadb/server/locks/lock_holders.h"
 #include "plugin/provider/mariadb/server/session/routine_cache.h"
 #include "plugin/provider/mariadb/server/session/statement_session.h"
 #include "plugin/provider/node/backup_hold.h"
 #include "plugin/provider/node/fatal.h"
-#include "plugin/provider/node/gate.h"
 #include "plugin/provider/node/node.h"
 #include "plugin/provider/node/replica.h"
 #include "plugin/provider/node/state.h"
@@ -434,27 +432,14 @@ static wsrep_status_t order(struct ls_provider *p, struct ls_ddl_request *r, wsr
 
 static void end_request(struct ls_provider *p, struct ls_ddl_request *r)
 {
-    const bool delays_pause = r->delays_pause;
-
     ls_survey_end(p);
     ls_origin_passwords_end(&r->passwords);
     ls_ddl_request_end(r);
-    if (delays_pause) {
-        ls_gate_statement_end(p);
-    }
 }
 
-/* On a donor a statement waits for the backup (rule 37). Elsewhere a backup pauses the node, and
- * waits for a statement that has its lock. False: the client's error is set. */
-static bool await_backup(struct ls_provider *p, struct ls_ddl_request *r)
+/* On a donor a statement waits for the backup (rule 37). False: the client's error is set. */
+static bool await_backup(struct ls_provider *p)
 {
-    if (ls_backup_lock_is_held()) {
-        r->delays_pause = ls_gate_statement_begin(p);
-        if (!r->delays_pause) {
-            ls_ddl_fail("This node is being paused. No node executes the statement");
-            return false;
-        }
-    }
     if (ls_ddl_decide(&(struct ls_ddl_objections){
             .holds_up_backup = ls_backup_hold_may_deadlock(p)}) != WSREP_OK) {
         return false;
@@ -491,7 +476,7 @@ static wsrep_status_t start(struct ls_provider *p, struct ls_ddl_request *r, wsr
 
     LS_TRY(ls_ddl_decide(&objections));
     if ((r->in.first == 0 && !ls_build_guard_await(p, r->in.keys, r->in.key_count, r->events)) ||
-        !await_backup(p, r)) {
+        !await_backup(p)) {
         return WSREP_NOT_ALLOWED;
     }
     objections = ls_examine_statement(p, r);

@@ -4,6 +4,8 @@
 #include "plugin/provider/mariadb/server/abi/server.h"
 #include "plugin/provider/mariadb/server/abi/structs.h"
 #include "plugin/provider/mariadb/server/abi/symbols.h"
+#include "plugin/provider/mariadb/server/session/client_errors.h"
+#include "plugin/provider/mariadb/server/session/isolation.h"
 #include "plugin/server/constants.h"
 
 #include <string.h>
@@ -46,12 +48,16 @@ bool ls_backup_lock_blocks_ddl(void)
     return ls_symbols.each_lock(note_blocker, &found) != 0 || found;
 }
 
-static void *describe(struct ls_server_request *r, int type)
+static void *describe_for(struct ls_server_request *r, int type, int duration)
 {
     memset(r, 0, sizeof(*r));
-    ls_symbols.init_request(r, LS_MDL_KEY_BACKUP, "", "", type, LS_MDL_EXPLICIT, __FILE__,
-                            __LINE__);
+    ls_symbols.init_request(r, LS_MDL_KEY_BACKUP, "", "", type, duration, __FILE__, __LINE__);
     return r;
+}
+
+static void *describe(struct ls_server_request *r, int type)
+{
+    return describe_for(r, type, LS_MDL_EXPLICIT);
 }
 
 /* The newest such lock that outlives the connection's statement and transaction. */
@@ -75,9 +81,21 @@ static bool holds(int type)
            s->find_lock(s->lock_context(s->current()), describe(&r, type), &duration) != NULL;
 }
 
-bool ls_backup_lock_is_held(void)
+/* After a deadlock the server's own request follows, which it repeats a few times. */
+bool ls_backup_lock_take_before_pause(void)
 {
-    return holds(LS_MDL_BACKUP_DDL);
+    struct ls_server_request r;
+    struct ls_expected_error deadlock;
+
+    if (!holds(LS_MDL_BACKUP_WAIT_FLUSH) || holds(LS_MDL_BACKUP_WAIT_DDL)) {
+        return true;
+    }
+    ls_expected_error_begin(&deadlock, LS_ER_LOCK_DEADLOCK, "");
+    const bool has_failed =
+        ls_symbols.take_lock(ls_symbols.lock_context(ls_symbols.current()),
+                             describe_for(&r, LS_MDL_BACKUP_WAIT_DDL, LS_MDL_STATEMENT),
+                             (double)ls_isolation_lock_wait());
+    return ls_expected_error_end(&deadlock) || !has_failed;
 }
 
 bool ls_backup_lock_blocks_commits(void)

@@ -129,9 +129,14 @@ static unsigned long *lock_wait_slot(void)
     return (unsigned long *)ls_symbols.session_slot(lock_wait, ls_server_connection(), NULL);
 }
 
+unsigned long ls_isolation_lock_wait(void)
+{
+    return lock_wait != NULL ? *lock_wait_slot() : 365UL * 24 * 3600;
+}
+
 bool ls_isolation_times_out(unsigned long waited_s)
 {
-    if (lock_wait == NULL || waited_s < *lock_wait_slot()) {
+    if (waited_s < ls_isolation_lock_wait()) {
         return false;
     }
     ls_symbols.report_error(LS_ER_LOCK_WAIT_TIMEOUT,

@@ -27,6 +27,8 @@ void ls_isolation_reword_error(unsigned *code, const char **text);
  * error. */
 void ls_isolation_fail(void);
 
+/* Returns the session's lock_wait_timeout, or that variable's maximum if it cannot be read. */
+unsigned long ls_isolation_lock_wait(void);
 /* Sets the session's lock_wait_timeout, and returns its earlier value. */
 unsigned long ls_isolation_swap_lock_wait(unsigned long seconds);
 
