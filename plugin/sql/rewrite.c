@@ -152,13 +152,16 @@ static void name_owner_of_password(struct ls_edit *c, struct ls_lexer s, const c
 static void name_accounts(struct ls_edit *c, struct ls_lexer *s,
                           const struct ls_sql_rewrite_session *session)
 {
+    /* An applier would take the account for a missing role. It refuses this name instead. */
+    const char *role = session->role == NULL && session->account != NULL ? "`NONE`" : session->role;
+
     /* The server refuses to create either, so they count only as the admin of a role. */
     if (ls_lexer_is(s, "CREATE")) {
         ls_lexer_seek(s, "WITH ADMIN");
     }
     while (s->size > 0) {
         const char *name = ls_lexer_is(s, "CURRENT_USER")   ? session->account
-                           : ls_lexer_is(s, "CURRENT_ROLE") ? session->role
+                           : ls_lexer_is(s, "CURRENT_ROLE") ? role
                                                             : NULL;
         if (name != NULL) {
             ls_edit_replace(c, s->at, s->size, name);

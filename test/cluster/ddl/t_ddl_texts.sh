@@ -28,8 +28,9 @@ must run 1 "CREATE PROCEDURE every_so(days INT) ALTER EVENT e ON SCHEDULE EVERY 
 expect "the procedure's own variable arrives as its value" both_say "5 root@localhost dumped" "$event"
 
 must run 1 "CREATE USER lender@localhost$IDENTIFIED; GRANT SELECT ON t.* TO lender@localhost WITH GRANT OPTION"
+no_role=$(run 1 "SET wsrep_on = OFF; GRANT SELECT ON t.* TO CURRENT_ROLE" 2>&1 | grep -o '^ERROR [0-9]*')
 for statement in "GRANT SELECT ON t.* TO" "REVOKE SELECT ON t.* FROM"; do
-    expect_same "$statement CURRENT_ROLE fails without a role" "ERROR 1446" \
+    expect_same "$statement CURRENT_ROLE fails without a role" "$no_role" \
         "$(client 1 --user=lender -e "$statement CURRENT_ROLE" 2>&1 | grep -o '^ERROR [0-9]*')"
 done
 for statement in "GRANT SELECT ON *.* TO" "GRANT SELECT ON mysql.db TO" "REVOKE ALL, GRANT OPTION FROM"; do

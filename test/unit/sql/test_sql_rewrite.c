@@ -117,7 +117,7 @@ static void test_accounts_are_named(void **state)
         {"CREATE VIEW v AS SELECT CURRENT_USER()", NULL},
         {"ALTER TABLE user ADD a TEXT DEFAULT CURRENT_USER", NULL},
     };
-    static const struct row without_role[] = {{"GRANT x TO CURRENT_ROLE", NULL}};
+    static const struct row without_role[] = {{"GRANT x TO CURRENT_ROLE", "GRANT x TO `NONE`"}};
 
     (void)state;
     CHECK(rows, &usual);
