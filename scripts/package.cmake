@@ -19,6 +19,7 @@ endif()
 if(LS_LAYOUT STREQUAL rpm)
   install(FILES scripts/service/10-lockstep-tmp.conf DESTINATION lib/systemd/system/mariadb.service.d)
 endif()
+install(FILES scripts/service/tmpfiles.conf DESTINATION lib/tmpfiles.d RENAME lockstep.conf)
 install(FILES scripts/service/apparmor-mariadbd DESTINATION share/lockstep)
 install(FILES scripts/service/garb.service scripts/service/lockstep-health.service scripts/service/lockstep-archive.service
               scripts/service/lockstep-backup.service scripts/service/lockstep-backup.timer scripts/service/lockstep-scrub.service
