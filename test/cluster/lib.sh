@@ -186,6 +186,12 @@ log_mark() {
 }
 log_adds() { log_search "$1" "$2" "${LS_MARK[$1]:-}"; }
 
+# applier_waits_for_lock NODE: for a metadata lock. The server has two names for that wait.
+applier_waits_for_lock() {
+    [ -n "$(sql "$1" "SELECT 1 FROM information_schema.PROCESSLIST
+        WHERE USER = 'system user' AND STATE RLIKE '^Waiting (for table|to execute in isolation)'")" ]
+}
+
 # came_back_by_ist NODE...: since log_mark they have taken what they missed from logs, and asked for no copy.
 # Without the colon, "SST received" is the server's line, which also follows the bypass that brings a GTID domain.
 came_back_by_ist() {

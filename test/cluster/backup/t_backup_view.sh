@@ -2,6 +2,7 @@
 # CREATE VIEW has the backup lock before it is ordered. A backup that begins meanwhile lets it finish.
 # shellcheck source=test/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
+needs_patches "way to take a backup's lock"
 test_begin
 NODE_OPTIONS="evs.suspect_timeout=PT60S;evs.inactive_timeout=PT90S"
 must cluster_start 3

@@ -29,16 +29,12 @@ recovers "a first fragment" "SET wsrep_trx_fragment_size = 1; BEGIN; INSERT INTO
 
 # An earlier write-set waits for a table until the transaction is certified, and then needs a row that it has locked.
 has_sent() { [ "$(status 1 wsrep_replicated)" -gt "$1" ]; }
-# The server has two names for an applier's wait for a metadata lock.
-applier_waits() {
-    [ -n "$(sql 1 "SELECT 1 FROM information_schema.PROCESSLIST WHERE STATE RLIKE '^Waiting (for table|to execute in isolation)'")" ]
-}
 must session_open writer 1
 must session_open holder 1
 must is_silent session writer "USE t; BEGIN; SELECT 1 FROM k WHERE id = 1 AND n < 0 LOCK IN SHARE MODE; INSERT INTO b VALUES (3, $LARGE)"
 must is_silent session holder "SET wsrep_on = OFF; LOCK TABLES t.held READ"
 must sql 2 "USE t; BEGIN; INSERT INTO held VALUES (1); UPDATE k SET n = 1 WHERE id = 1; COMMIT"
-must wait_until 20 applier_waits
+must wait_until 20 applier_waits_for_lock 1
 sent=$(status 1 wsrep_replicated)
 session_send writer COMMIT
 must wait_until 20 has_sent "$sent"

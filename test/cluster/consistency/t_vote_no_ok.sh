@@ -7,10 +7,6 @@ test_begin
 must cluster_start 3
 must sql 1 "CREATE DATABASE t; USE t; CREATE TABLE r (id INT PRIMARY KEY, v INT); CREATE TABLE held (id INT AUTO_INCREMENT PRIMARY KEY)"
 
-# The server has two names for an applier's wait for a metadata lock.
-applier_waits() {
-    [ -n "$(sql 1 "SELECT 1 FROM information_schema.PROCESSLIST WHERE STATE RLIKE '^Waiting (for table|to execute in isolation)'")" ]
-}
 is_out() { [ "$(status 1 wsrep_local_state_comment)" = Inconsistent ]; }
 
 # is_refused TEXT SQL: its turn on node 1 comes only after the other nodes have voted it down.
@@ -20,7 +16,7 @@ is_refused() {
     must session_open holder 1
     must is_silent session holder "SET wsrep_on = OFF; LOCK TABLES t.held READ"
     must sql 2 "INSERT INTO t.held VALUES ()"
-    must wait_until 20 applier_waits
+    must wait_until 20 applier_waits_for_lock 1
     log_mark 1
     sql_within 60 1 "USE t; SET wsrep_sync_wait = 0; $2" >"$LS_WORK/answer" 2>&1 &
     writer=$!

@@ -11,10 +11,6 @@ must sql 1 "CREATE DATABASE t; USE t; CREATE TABLE b (id INT PRIMARY KEY, b LONG
 must tables_equal "1 2 3" t.k
 
 has_sent() { [ "$(status 1 wsrep_replicated)" -gt "$1" ]; }
-# The server has two names for an applier's wait for a metadata lock.
-applier_waits() {
-    [ -n "$(sql 1 "SELECT 1 FROM information_schema.PROCESSLIST WHERE STATE RLIKE '^Waiting (for table|to execute in isolation)'")" ]
-}
 set_mode() { local i && for i in "${@:2}"; do chmod "$1" "${LS_DISK[$i]}" || return 1; done; }
 is_plain_synced() { [ "$(status "$1" wsrep_local_state_comment)" = Synced ]; }
 
@@ -24,7 +20,7 @@ replay_without_tmpdirs() {
     must session_open holder 1
     must is_silent session holder "SET wsrep_on = OFF; LOCK TABLES t.held READ"
     must sql 2 "USE t; BEGIN; INSERT INTO held VALUES (); UPDATE k SET n = n + 1 WHERE id = 1; COMMIT"
-    must wait_until 20 applier_waits
+    must wait_until 20 applier_waits_for_lock 1
     must set_mode 0 2 3
     sent=$(status 1 wsrep_replicated)
     sql_within 30 1 "USE t; SET wsrep_sync_wait = 0, wsrep_retry_autocommit = 0; $1" >"$LS_WORK/answer" 2>&1 &

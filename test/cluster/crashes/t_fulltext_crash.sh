@@ -34,10 +34,9 @@ done
 # The applier of node2 waits for a lock, so node2 cannot tell after its crash how far it had come.
 sql 2 "SET wsrep_on = OFF; LOCK TABLES d.held READ; SELECT SLEEP(600)" >/dev/null 2>&1 &
 sleeps() { sql 2 "SHOW PROCESSLIST" | grep -q 'SELECT SLEEP'; }
-waits() { sql 2 "SHOW PROCESSLIST" | grep -q 'metadata lock'; }
 must wait_until 30 sleeps
 must sql 1 "BEGIN; INSERT INTO d.held VALUES (1); UPDATE d.tag SET w = 'cherry' WHERE w = 'banana'; COMMIT"
-must wait_until 30 waits
+must wait_until 30 applier_waits_for_lock 2
 crash_all
 repair="ALTER TABLE \`d\`.\`a-b\` FORCE;"
 expect_same "node1 finds the rows that a cascade has updated" 3 "$(found 1 cherry)"

@@ -80,7 +80,7 @@ behind_ddl() {
     local sent
     sent=$(status 1 wsrep_replicated)
     answers holder "LOCK TABLES t.first READ" && answers ddl "$1" || return 1
-    wait_until 30 eval "sql 1 'SHOW PROCESSLIST' | grep -q 'Waiting for table metadata lock'" || return 1
+    wait_until 30 applier_waits_for_lock 1 || return 1
     session_send here COMMIT
     wait_until 30 eval "[ \"\$(status 1 wsrep_replicated)\" -gt $sent ]" && answers holder "UNLOCK TABLES"
 }

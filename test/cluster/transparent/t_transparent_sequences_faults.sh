@@ -34,7 +34,7 @@ must session_open drawer 1
 must session drawer "SET wsrep_sync_wait = 0" # or its statements would wait before they draw
 must session locker "CREATE TABLE t.held (id INT PRIMARY KEY); LOCK TABLES t.held READ"
 must in_t 2 "INSERT INTO held VALUES (1)"
-must wait_until 30 eval "sql 1 'SHOW PROCESSLIST' | grep -q 'metadata lock'"
+must wait_until 30 applier_waits_for_lock 1
 session drawer "BEGIN; SELECT CONCAT('n', NEXTVAL(t.n)); ROLLBACK" >>"$LS_WORK/drawn"
 must session locker "UNLOCK TABLES"
 must rolls_back 2
