@@ -63,13 +63,13 @@ expect "against a fragment: the lock holder gets 1927" grep -q "^ERROR 1927" "$L
 must tables_equal "1 2" d.t
 
 # ordered_first NODE STATEMENT: the holder's statement has its seqno before the deadlock exists. An earlier transaction
-# waits for a third session's lock on d.u, and only then for d.t.
+# waits for a third session's lock on d.u, and only then for d.t. Its id is negative, or the holder could generate the same.
 ordered_first() {
     local seqno
     session_open third "$1"
     must session third "LOCK TABLES d.u READ"
     hold "$1" "$2"
-    must sql $((3 - $1)) "BEGIN; INSERT INTO d.u VALUES (); INSERT INTO d.t (n) VALUES (3); ${AND:-} COMMIT"
+    must sql $((3 - $1)) "BEGIN; INSERT INTO d.u VALUES (); INSERT INTO d.t VALUES (0 - CAST(LAST_INSERT_ID() AS SIGNED), 3); ${AND:-} COMMIT"
     seqno=$(status $((3 - $1)) wsrep_last_committed)
     must wait_until 20 blocked "$1"
     proceed
