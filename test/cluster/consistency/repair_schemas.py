@@ -140,6 +140,8 @@ class Round:
             for name in filter(None, [table.audit, table.shape == "auto_increment" and table.name]):
                 first.execute("SET STATEMENT system_versioning_alter_history=KEEP FOR "
                               f"ALTER TABLE {name} AUTO_INCREMENT=100000")
+            if table.shape == "sequence":
+                first.execute(f"ALTER SEQUENCE {table.sequence} RESTART WITH 100000")
 
     def repair(self, arguments):
         """Follows the advice to delete what the majority lacks. Returns the tables that are left to a rebuild."""
