@@ -30,10 +30,10 @@ expect "  and the log has no warning" eval '! log_says 1 "Warning.*(lacks intern
 
 expect "test-server admits nothing while a guarantee of safety is untested" tests 0 "$unpacked" --json --only=unpatched --only=rollback
 expect "  although the others hold" ctl_json "j['admitted'] == [] and [g['result'] for g in j['guarantees']] == ['holds', 'holds']"
-must "$LS_ROOT/test/cluster/programs/other_server.py" "$PROVIDER" "$LS_WORK/without.so" feign ls_hook_row_search
+must "$LS_ROOT/test/cluster/programs/other_server.py" "$PROVIDER" "$LS_WORK/without.so" feign ls_hook_flush_setting
 expect "it succeeds although a guarantee fails" tests 0 "$unpacked" --json --provider="$LS_WORK/without.so"
-expect "  and admits all sets but that one" ctl_json "[g['name'] for g in j['guarantees'] if g['result'] != 'holds'] == ['row-search'] and
-    {'rollback', 'transparent'} < set(j['admitted']) and 'single-sync' not in j['admitted']"
+expect "  and admits all sets but that one" ctl_json "[g['name'] for g in j['guarantees'] if g['result'] != 'holds'] == ['single-sync'] and
+    {'rollback', 'transparent'} < set(j['admitted']) and 'row-search' not in j['admitted']"
 expect "doctor asks no more" eval '! advises_test'
 must restart
 expect "the node has those patches" eventually shows partial
