@@ -69,13 +69,15 @@ must sql 1 "CREATE DATABASE u; CREATE TABLE u.k (k VARCHAR(40) PRIMARY KEY)"
 node_launch 2
 expect "the first of the others waits" wait_until 60 log_says 2 "Not joining node .* would be lost.* remove grastate.dat"
 node_launch 3
-expect "they go on by themselves" node_wait 2
+expect "so does the second, although they have a quorum" wait_until 60 log_says 3 "Not joining node .* would be lost"
+# The way out, as the messages say.
+must node_stop 1
+for n in 2 3; do must node_kill $n; done
+for n in 2 3; do node_launch $n; done
+expect "without the founder they go on" node_wait 2
 expect "both" node_wait 3
 expect_same "with their data" kept "$(sql 3 "SELECT k FROM t.k WHERE k = 'kept'")"
 expect_same "in their history" "$uuid" "$(status 2 wsrep_cluster_state_uuid)"
-expect "that there are two clusters is told" wait_until 30 any_log_says "Another cluster has this name"
-# The way out, as the messages say.
-must node_stop 1
 must sed -i 's#^wsrep-cluster-address=.*#wsrep-cluster-address=gcomm://127.0.0.1:'"$(node_group_port 2)"'#' "$(node_dir 1)/my.cnf"
 node_launch 1
 expect "nor does the founder give up what it has" wait_until 60 log_says 1 "Not joining node .* would be lost.* remove grastate.dat"
