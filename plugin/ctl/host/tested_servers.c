@@ -15,6 +15,21 @@
 #define PUBLIC_DIR 0755U
 #define PUBLIC_FILE 0644U
 
+/* What root makes, the server's user must reach in spite of the umask. */
+static enum ls_rc make_public_dir(const char *dir, struct ls_error *err)
+{
+    return ls_file_exists(dir) ? LS_OK
+           : ls_host_is_root() ? ls_host_make_dir(dir, PUBLIC_DIR, NULL, err)
+                               : ls_tree_make_dir(dir, PUBLIC_DIR, err);
+}
+
+static const char *checked_builds_parent(void)
+{
+    const char *other = getenv(LS_CHECKED_BUILDS_VARIABLE);
+
+    return other != NULL && other[0] == '/' ? other : LS_CHECKED_BUILDS_PARENT;
+}
+
 /* The name is a hash, because the node's texts may be anything. */
 char *ls_tested_server_path(const struct ls_ctl_node *n)
 {
@@ -60,29 +75,17 @@ enum ls_rc ls_tested_server_write(const char *path, const json_t *results, struc
     for (const char *end = strchr(path + 1, '/'); end != NULL; end = strchr(end + 1, '/')) {
         LS_AUTO char *dir = ls_ctl_format("%.*s", (int)(end - path), path);
 
+        if (strcmp(dir, checked_builds_parent()) == 0) {
+            LS_TRY(make_public_dir(dir, err));
+        }
         LS_TRY(ls_file_exists(dir) ? LS_OK : ls_tree_make_dir(dir, LS_TREE_PRIVATE, err));
     }
     return ls_file_replace(path, text, strlen(text), err);
 }
 
-static const char *checked_builds_parent(void)
-{
-    const char *other = getenv(LS_CHECKED_BUILDS_VARIABLE);
-
-    return other != NULL && other[0] == '/' ? other : LS_CHECKED_BUILDS_PARENT;
-}
-
 static bool is_build_id(const char *build)
 {
     return build[0] != '\0' && build[strspn(build, "0123456789abcdef")] == '\0';
-}
-
-/* What root makes, the server's user must reach in spite of the umask. */
-static enum ls_rc make_public_dir(const char *dir, struct ls_error *err)
-{
-    return ls_file_exists(dir) ? LS_OK
-           : ls_host_is_root() ? ls_host_make_dir(dir, PUBLIC_DIR, NULL, err)
-                               : ls_tree_make_dir(dir, PUBLIC_DIR, err);
 }
 
 static enum ls_rc prepare_record(const char *build, struct ls_error *err)

@@ -13,18 +13,13 @@ restart() { node_stop 1 && PATH=$unpacked/usr/sbin:$PATH node_start 1 --wsrep-ne
 # The status plugin loads only into its own series, so lockstepctl reads the status socket.
 shows() { ctl_exits 0 1 status --json && ctl_json "j['nodes'][0]['server_mode'] == '$1' and [p['level'] for p in j['problems']
     if p['code'].startswith('server-')] == ['note'] * ('$1' != 'patched')"; }
-# Without the safety patches, the events of a savepoint stay in the write-set.
-rolled_back_bytes() {
-    local before
-    sql 1 "CREATE OR REPLACE DATABASE d; CREATE TABLE d.t (id SERIAL, b BLOB)" && before=$(status 1 wsrep_repl_data_bytes) &&
-        sql 1 "BEGIN; INSERT INTO d.t VALUES (); SAVEPOINT a; INSERT INTO d.t (b) VALUES (REPEAT('x', 50000)); ROLLBACK TO a; COMMIT" &&
-        echo $(($(status 1 wsrep_repl_data_bytes) - before > 50000))
-}
+names_own_account() { sql 1 "GRANT SELECT ON d.* TO CURRENT_USER"; }
 advises_test() { ctl 1 doctor --json | grep -q "is unknown: Lockstep was never tested"; }
 
 must restart
 expect "an unknown series is unpatched and healthy" eventually shows unpatched
 expect "  and status names the way to patches" ctl_said "test-server"
+expect "  and it refuses what needs them" eval '! names_own_account 2>/dev/null'
 expect "  as does doctor" advises_test
 expect "  and the log has no warning" eval '! log_says 1 "Warning.*(lacks internals|never tested)"'
 
@@ -32,12 +27,13 @@ expect "test-server admits nothing while a guarantee of safety is untested" test
 expect "  although the others hold" ctl_json "j['admitted'] == [] and [g['result'] for g in j['guarantees']] == ['holds', 'holds']"
 must "$LS_ROOT/test/cluster/programs/other_server.py" "$PROVIDER" "$LS_WORK/without.so" feign ls_hook_flush_setting
 expect "it succeeds although a guarantee fails" tests 0 "$unpacked" --json --provider="$LS_WORK/without.so"
-expect "  and admits all sets but that one" ctl_json "[g['name'] for g in j['guarantees'] if g['result'] != 'holds'] == ['single-sync'] and
+expect "  and admits all sets but that one" ctl_json \
+    "{g['name'] for g in j['guarantees'] if g['result'] != 'holds'} == {'single-sync', 'build-ahead', 'row-search'} and
     {'rollback', 'transparent'} < set(j['admitted']) and 'row-search' not in j['admitted']"
 expect "doctor asks no more" eval '! advises_test'
 must restart
 expect "the node has those patches" eventually shows partial
-expect_same "  and they work" 0 "$(rolled_back_bytes)"
+expect "  and they work" names_own_account
 
 must "$LS_ROOT/test/cluster/programs/other_server.py" "$PROVIDER" "$LS_WORK/without.so" feign ls_hook_innodb_rollback
 must tests 1 "$unpacked" --only=rollback --wait=10s --provider="$LS_WORK/without.so"
