@@ -11,6 +11,7 @@ expect_same "the bootstrap takes the variable into the table" "10.77.0.1 10.77.0
 NODE_CNF=
 for n in 1 2 3; do node_configure $n; done # from here on only the table has it
 must keys_table 1 t.k
+member=$(status 3 wsrep_gcomm_uuid)
 must node_stop 3
 must sql 1 "DELETE FROM mysql.wsrep_allowlist WHERE ip = '10.77.0.3'"
 must sql 2 "SET SESSION wsrep_sync_wait=15; INSERT INTO t.k VALUES ('one')"
@@ -25,7 +26,8 @@ expect "the first says whom it refuses" log_says 1 "$refusal"
 expect "the second, too" log_says 2 "$refusal"
 expect "once a minute" [ "$(grep -c "$refusal" "$(node_log 1)")" = 1 ]
 
-# All start at the same time: nobody is primary at first, and nobody can read his table.
+# All start at the same time: nobody is primary at first, and nobody can read his table. A tiebreaker would still have a vote.
+must sql 1 "SET GLOBAL wsrep_provider_options='cluster.forget=$member'"
 must node_stop 2
 must node_stop 1
 for n in 1 2; do log_forget "$n"; done
