@@ -6,8 +6,8 @@
 test_server_begin
 
 expect "all guarantees hold" tests 0 --json
-known=$(sed -n 's/^ *{LS_FOR_[A-Z_]*, "\([a-z-]*\)",.*/\1/p' "$LS_ROOT/plugin/provider/mariadb/guarantees.c" | xargs)
-expect "  and they are those of the adapter" ctl_json "{g['name'] for g in j['guarantees']} == {'unpatched', *'$known'.split()}"
+known=$(sed -n '/ \*ls_patch_set_guarantees(/,/^}/s/.*"\(.*\)".*/\1/p' "$LS_ROOT/plugin/records/patching.h" | tr , ' ' | xargs)
+expect "  and they are those of the adapter" ctl_json "{g['name'] for g in j['guarantees']} == {'unpatched', 'redo', *'$known'.split()}"
 expect "  and the status plugin loads" ctl_json "j['status_plugin_loads']"
 expect "nothing is left" left_nothing
 

@@ -1,5 +1,5 @@
 # The address of a removed node stays in a list, and a staging cluster of the same name gets it. After an outage, production
-# does not join that cluster.
+# does not join that cluster, and forms again once the address is out of its lists.
 # shellcheck source=test/cluster/lib/start.sh
 . "$(dirname "$0")/lib/start.sh"
 test_begin
@@ -25,6 +25,9 @@ node_launch 1
 has_met_it() { log_adds 1 "Not joining node .* it is in another cluster" || node_is_synced 1; }
 must wait_until 90 has_met_it
 expect "node1 does not join it" runs_unsynced 1
+node_kill 1
+for i in 1 2; do must lists "$i" 1 2; done
+node_launch 1
 must node_start 2
 must node_wait 1
 expect_same "production keeps its rows" "6 6" "$(rows 1) $(rows 2)"
@@ -32,5 +35,6 @@ expect_same "production keeps its rows" "6 6" "$(rows 1) $(rows 2)"
 must node_stop 2
 must rm "$(data_of 2)/grastate.dat"
 must node_stop 1
+must lists 2 1 2 3
 must node_start 2
 expect_same "without grastate.dat a node does join it" 0 "$(rows 2)"
