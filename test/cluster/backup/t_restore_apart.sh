@@ -24,7 +24,11 @@ expect "and exits" wait_until 30 eval "! node_alive 2"
 node_kill 2
 must mv "$LS_WORK/grastate.dat" "$(node_dir 2)/data"
 expect "the old cluster is as before" cluster_wait_size 1 1
-expect "the copy can be bootstrapped beside it" node_start 2 --wsrep-new-cluster
+node_launch 2 --wsrep-new-cluster
+expect "the copy is not bootstrapped under that name" wait_until 60 log_says 2 "For a separate cluster, set another wsrep_cluster_name"
+must wait_until 30 eval "! node_alive 2"
+node_kill 2
+expect "but under another one" node_start 2 --wsrep-new-cluster --wsrep-cluster-name=copy
 expect_same "with its data" 1 "$(sql 2 "SELECT i FROM t.a")"
 must sql 1 "CREATE TABLE t.later (i INT PRIMARY KEY)"
 expect_same "and they stay apart" "1 later 1 a" \
