@@ -71,6 +71,7 @@ kill -TERM "$(node_pid 3)"
 expect "a node that waits to be Synced begins its shutdown" wait_until 10 log_says 3 "Shifting JOINER -> CLOSED"
 expect "  without its file" log_says 3 "init_file has not run, because the server ends"
 node_kill 3 # whatever its file, a joiner that still expects a dump does not complete its shutdown
+for i in 1 2; do must wait_until 90 node_is_synced $i; done # its donor would go on, and dump into the next joiner
 must node_wipe 3
 node_launch 3 "${by_dump[@]}"
 expect "otherwise it accepts connections, and runs its file later" wait_until 90 log_says 3 "init_file has run to its end"
