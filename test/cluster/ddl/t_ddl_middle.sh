@@ -41,7 +41,8 @@ wait_all() {
     local i
     for i in 1 2 3; do sql $i "SET SESSION wsrep_sync_wait=15; SELECT COUNT(*) FROM mysql.db" >/dev/null || return 1; done
 }
-happened() { [ "$(sql "$1" "${QUESTION[$2]}" 2>/dev/null)" = "${ANSWER[$2]}" ]; }
+happened() { [ "$(sql "$1" "${3:-DO 0}; ${QUESTION[$2]}" 2>/dev/null)" = "${ANSWER[$2]}" ]; }
+without_quorum="SET wsrep_sync_wait = 0, wsrep_dirty_reads = ON"
 stands() { grep -q '^State:.T' "/proc/$(node_pid "$1")/status"; }
 # shape NODE: all tables of d, and what is in them.
 shape() {
@@ -91,7 +92,7 @@ dies() {
     for i in $stopped; do echo "$3" >"$(node_dir $i)/data/stop_at"; done
     sql 1 "${STATEMENT[$name]}" >/dev/null 2>&1 &
     for i in $stopped; do must wait_until 30 stands $i; done
-    [ -z "$outside" ] || [ "$4" = not ] || must wait_until 30 happened $outside $name
+    [ -z "$outside" ] || [ "$4" = not ] || must wait_until 30 happened $outside $name "$without_quorum"
     must "$1_all"
     wait $!
     for i in 1 2 3; do rm -f "$(node_dir $i)/data/"stop_at*; done
