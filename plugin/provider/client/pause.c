@@ -19,9 +19,6 @@
 #include "wsrep/base/logger.h"
 #include "wsrep/os/clock.h"
 
-/* From the desync of a BLOCK_DDL, which does not end the statement, to its pause, which does. */
-static thread_local bool lacks_backup_lock;
-
 /* Once the node has left, nothing more is applied, whatever was delivered. */
 static bool ends_wait(void *arg)
 {
@@ -119,8 +116,7 @@ wsrep_seqno_t ls_pause_begin(wsrep_t *self)
 {
     struct ls_provider *p = ls_node_of(self);
 
-    if (lacks_backup_lock) {
-        lacks_backup_lock = false;
+    if (ls_backup_lock_was_denied()) { /* a failed desync would not end the statement */
         return WSREP_SEQNO_UNDEFINED;
     }
     ls_sync_wait_before_pause(p);
@@ -206,7 +202,7 @@ wsrep_status_t ls_pause_desync(wsrep_t *self)
 {
     struct ls_provider *p = ls_node_of(self);
 
-    lacks_backup_lock = !ls_backup_lock_take_before_pause();
+    ls_backup_lock_take_before_pause();
     if (!ls_state_accepts_writes(p)) {
         return WSREP_CONN_FAIL;
     }

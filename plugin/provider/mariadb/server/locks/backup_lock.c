@@ -6,6 +6,7 @@
 #include "plugin/provider/mariadb/server/abi/symbols.h"
 #include "plugin/provider/mariadb/server/session/client_errors.h"
 #include "plugin/provider/mariadb/server/session/isolation.h"
+#include "plugin/provider/mariadb/server/session/session.h"
 #include "plugin/server/constants.h"
 
 #include <string.h>
@@ -81,21 +82,31 @@ static bool holds(int type)
            s->find_lock(s->lock_context(s->current()), describe(&r, type), &duration) != NULL;
 }
 
+static bool is_entering_block_ddl(void)
+{
+    return holds(LS_MDL_BACKUP_WAIT_FLUSH) && !holds(LS_MDL_BACKUP_WAIT_DDL);
+}
+
 /* After a deadlock the server's own request follows, which it repeats a few times. */
-bool ls_backup_lock_take_before_pause(void)
+void ls_backup_lock_take_before_pause(void)
 {
     struct ls_server_request r;
     struct ls_expected_error deadlock;
 
-    if (!holds(LS_MDL_BACKUP_WAIT_FLUSH) || holds(LS_MDL_BACKUP_WAIT_DDL)) {
-        return true;
+    if (!is_entering_block_ddl()) {
+        return;
     }
     ls_expected_error_begin(&deadlock, LS_ER_LOCK_DEADLOCK, "");
-    const bool has_failed =
-        ls_symbols.take_lock(ls_symbols.lock_context(ls_symbols.current()),
-                             describe_for(&r, LS_MDL_BACKUP_WAIT_DDL, LS_MDL_STATEMENT),
-                             (double)ls_isolation_lock_wait());
-    return ls_expected_error_end(&deadlock) || !has_failed;
+    (void)ls_symbols.take_lock(ls_symbols.lock_context(ls_symbols.current()),
+                               describe_for(&r, LS_MDL_BACKUP_WAIT_DDL, LS_MDL_STATEMENT),
+                               (double)ls_isolation_lock_wait());
+    (void)ls_expected_error_end(&deadlock);
+}
+
+/* The server clears the statement's error just before its desync. */
+bool ls_backup_lock_was_denied(void)
+{
+    return is_entering_block_ddl() && ls_session_error() != 0;
 }
 
 bool ls_backup_lock_blocks_commits(void)

@@ -11,9 +11,10 @@ bool ls_backup_lock_is_unreadable(void);
 bool ls_backup_lock_blocks_ddl(void);
 /* If this thread's connection is about to pause the provider for BLOCK_DDL, takes that stage's lock
  * until the statement ends. The server takes it only after the pause, and would then wait for
- * sessions that cannot commit any more (trap 42). False: the wait has failed, and the client's
- * error is set. It does nothing if the server lacks a symbol. */
-bool ls_backup_lock_take_before_pause(void);
+ * sessions that cannot commit any more (trap 42). It does nothing if the server lacks a symbol. */
+void ls_backup_lock_take_before_pause(void);
+/* Whether that wait has failed, which has set the statement's error. */
+bool ls_backup_lock_was_denied(void);
 /* Whether this thread's connection has a global read lock, or the lock of BLOCK_COMMIT. False also
  * if the server lacks a symbol. */
 bool ls_backup_lock_blocks_commits(void);
